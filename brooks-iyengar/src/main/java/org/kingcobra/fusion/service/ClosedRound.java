@@ -15,7 +15,7 @@ public record ClosedRound(String channel, long round, Instant time, long epoch, 
      * The state of the sensors after the round, for the owner of the channel.
      *
      * @param drifting sensors that have leaned to one side for a while, by index ({@link org.kingcobra.fusion.DriftCusum})
-     * @param alarmed sensors that did not count in this round because of an alarm, by ascending index ({@link ContractScore})
+     * @param alarmed sensors that have repeatedly disagreed with the others, by ascending index. Their readings still count
      * @param silent sensors that had no reading within the limits in this round, by ascending index
      * @param tauOrWidthIsWrong more than tau sensors are alarmed, or those that reported in this round did not agree. Then tau is too
      *     small, or the intervals are too narrow for these sensors. New rules clear all alarms

@@ -147,7 +147,7 @@ public final class FusionRequests {
      * @param records one for each sensor of the configuration, in the same order
      */
     public record ChannelSensors(FusionConfig config, long nextRound, List<SensorRecord> records) {
-        /** Whether more than tau sensors are alarmed. Then no round fuses until alarms end, or the owner sets new rules. */
+        /** Whether more than tau sensors are alarmed. Then tau is too small, or the intervals are too narrow. */
         public boolean isTauExceeded() {
             return records.stream()
                             .filter(record -> record.contract().isAlarmed())

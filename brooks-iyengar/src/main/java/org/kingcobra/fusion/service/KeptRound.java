@@ -19,22 +19,16 @@ import org.kingcobra.fusion.SensorReport;
  *
  * @param round the round without its regions
  * @param sensors how many the channel had
- * @param readings those within the limits, by ascending index of their sensor. Those of alarmed sensors are kept for
- *     comparison too
+ * @param readings those within the limits, by ascending index of their sensor
  */
 record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
     record Counted(int sensor, long lo, long hi) {}
 
-    /** Fuses readings. Sensors without a reading and alarmed sensors are missing. */
+    /** Fuses readings. Sensors without a reading are missing. */
     static FusionResult fuse(
-            FusionParameters parameters,
-            List<Counted> readings,
-            ClosedRound.Watch watch,
-            Estimator estimator,
-            FusionScratch scratch) {
+            FusionParameters parameters, List<Counted> readings, Estimator estimator, FusionScratch scratch) {
         List<SensorReport> reports = new ArrayList<>(Collections.nCopies(parameters.sensors(), SensorReport.missing()));
         readings.forEach(reading -> reports.set(reading.sensor, SensorReport.reading(reading.lo, reading.hi)));
-        watch.alarmed().forEach(sensor -> reports.set(sensor, SensorReport.missing()));
         return BrooksIyengar.fuse(parameters, reports, estimator, scratch);
     }
 
@@ -54,7 +48,6 @@ record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
         FusionResult result = fuse(
                 new FusionParameters(sensors, fused.tau()),
                 readings,
-                round.watch(),
                 fused.estimate().estimator(),
                 scratch);
         return new ClosedRound(round.channel(), round.round(), round.time(), round.epoch(), result, round.watch());

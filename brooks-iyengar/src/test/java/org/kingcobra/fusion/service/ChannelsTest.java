@@ -223,7 +223,7 @@ class ChannelsTest {
             {1, 0, 0, 1},
             {0, 10, -1, 1},
             {0, 10, 3, 2},
-            {0, 10, 11, 12},
+            {0, 10, 2 * Interval.LIMIT + 1, Long.MAX_VALUE},
             {-Interval.LIMIT - 1, 0, 0, 1},
             {0, Interval.LIMIT + 1, 0, 1},
             {Long.MIN_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE}

@@ -88,13 +88,13 @@ class EvidenceTest {
 
     /** The others agree on [12, 20]. With the last sensor's reading, three agree from 11 on. */
     @Test
-    void anAlarmedSensorCountsAsSilentUntilItsScoreIsZero() {
+    void anAlarmNamesASensorUntilItsScoreIsZeroAndItsReadingsStillCount() {
         rounds(0, 4, OFF);
         rounds(4, 4 + 111, GOOD); // 332 sixteenths of a bit fall by 3 a round
         for (int round : new int[] {4, 113}) {
             assertEquals(List.of(3), rig.watch(round).alarmed());
-            assertEquals(3, rig.fused(round).present());
-            assertEquals(new Interval(12, 20), rig.fused(round).bounds());
+            assertEquals(4, rig.fused(round).present());
+            assertEquals(new Interval(11, 20), rig.fused(round).bounds());
             assertEquals(rig.fused(round), rig.published().get(round).result());
         }
         assertEquals(List.of(), rig.watch(114).alarmed());
@@ -236,7 +236,7 @@ class EvidenceTest {
         int before = rig.accused.size();
         rounds(30, 40, OFF);
         assertEquals(before, rig.accused.size());
-        assertEquals(Outcome.TOO_FEW_READINGS, rig.published().get(39).result().outcome());
+        assertEquals(Outcome.FUSED, rig.published().get(39).result().outcome());
         assertTrue(rig.client(OWNER).call(new GetSensors(ROOM)).isTauExceeded());
         rig.reconfigure(rules(4, 1));
         round(40, GOOD);

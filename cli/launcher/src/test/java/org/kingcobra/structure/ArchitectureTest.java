@@ -311,7 +311,7 @@ class ArchitectureTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             advice        | java.lang.. java.math java.util java.util.function java.util.stream com.google.common.base
-            fusion        | java.lang.. java.math java.util java.util.function java.util.stream
+            fusion        | java.lang.. java.math java.util java.util.function java.util.regex java.util.stream org.apiguardian.api
             bench.measure | java.. com.sun.management org.HdrHistogram com.google.common..
             """)
     void somePackagesUseNoOtherOfOurs(String name, String allowed) {

@@ -81,7 +81,7 @@ final class ChannelPage {
                         rules.halfWidth()
                                 .map(half -> Html.of(
                                         "half-width {} <bdi>{}</bdi>",
-                                        Html.number(half),
+                                        half.toString(),
                                         rules.unit().name()))),
                 health.warnings().stream()
                         .filter(warning -> warning.kind() == ServiceWarning.Kind.STALE_CHANNEL

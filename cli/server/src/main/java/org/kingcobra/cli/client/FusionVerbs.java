@@ -22,6 +22,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.client.Interpreter.Plan;
 import org.kingcobra.cli.client.Interpreter.RefusedException;
 import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.ClosedRound;
@@ -43,7 +44,11 @@ record FusionVerbs(Client fusion, AddressBook names) {
         List<Sensor> sensors = words.stream().skip(5).flatMap(this::sensors).toList();
         int tau = Ints.saturatedCast(number("tau", words.get(4), 0));
         ChannelRules rules = ChannelRules.periodic(
-                new ChannelRules.Unit(words.get(1), SCALE), period(words.get(2)), decimal(words.get(3)), tau, sensors);
+                new ChannelRules.Unit(words.get(1), SCALE),
+                period(words.get(2)),
+                HalfWidth.parse(words.get(3)),
+                tau,
+                sensors);
         return new Plan(
                 NamedRequest.TAG,
                 NamedRequest.payloadOf(new CreateChannel(words.get(0), rules)),

@@ -173,12 +173,10 @@ final class GroupFusion implements RoundReader.Sink {
         List<SensorReport> reports = round.reports();
         // the file has two readings of one sensor, and the group has seen only one
         boolean contradicts = reports.contains(SensorReport.equivocator());
-        // The channel leaves out alarmed sensors, but a row shows its round by itself.
-        boolean lacksAlarmed = !closed.watch().alarmed().isEmpty();
         return FusedRow.of(
                 round.label(),
                 round.ids(task.sensors()),
-                contradicts || lacksAlarmed
+                contradicts
                         ? BrooksIyengar.fuse(
                                 config.rules().parameters(),
                                 reports,
