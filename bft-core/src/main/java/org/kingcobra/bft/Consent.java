@@ -45,7 +45,7 @@ public record Consent(
     /**
      * Reads a file with a consent's {@link #text}.
      *
-     * @throws IOException if it cannot be read, is no consent, or was altered
+     * @throws IOException if it cannot be read, is no consent, has surplus text, or was altered
      */
     public static Consent read(Path file) throws IOException {
         return FORM.read(
@@ -57,7 +57,8 @@ public record Consent(
                         new Digest(ByteString.fromHex(values.next())),
                         PublicNote.key(values.next()),
                         ByteString.fromHex(values.next()),
-                        ByteString.fromHex(values.next())));
+                        ByteString.fromHex(values.next())),
+                Consent::text);
     }
 
     /** The contents of the consent's file. They hold no secret. */

@@ -19,7 +19,8 @@ import org.kingcobra.bft.model.Identity;
 
 /**
  * The public keys with which a party founds or recovers a group (docs/tutorial/four-parties.md). Both keys have signed the card.
- * That shows that it is unaltered, but not who made it. So each party checks that the group has its own card.
+ * That shows that it is unaltered, but not who made it. Anybody can sign a card in any name.
+ * So each founder checks that the group has its own card, and each approver of a later card names the party that has sent it.
  *
  * @param key the party's key in the authority
  * @param replicaKey the voting key of its replica, which serves one group only
@@ -104,7 +105,7 @@ public record PartyCard(
     /**
      * Reads a file with a card's {@link #text}.
      *
-     * @throws IOException if it cannot be read, is no card, or was altered
+     * @throws IOException if it cannot be read, is no card, has surplus text, or was altered
      */
     public static PartyCard read(Path file) throws IOException {
         return FORM.read(
@@ -117,7 +118,8 @@ public record PartyCard(
                         standbyOf(values.next()),
                         Instant.parse(values.next()),
                         ByteString.fromHex(values.next()),
-                        ByteString.fromHex(values.next())));
+                        ByteString.fromHex(values.next())),
+                PartyCard::text);
     }
 
     /** The contents of the card's file. They hold no secret. */

@@ -41,14 +41,11 @@ public record Proposal(long number, long configuration, ByteString encoded, List
         return approvals.stream().map(Approval::key).toList();
     }
 
-    /**
-     * The parties that must still approve, whatever the threshold is. Only a party itself knows that a new replica is its
-     * own. It need not approve a command that also replaces its key, because that key may be lost or stolen.
-     */
+    /** The parties that {@linkplain AuthorityCommands.Command#needsApprovalOf must still approve}, whatever the threshold is. */
     public List<String> missingParties(Authority authority) {
         AuthorityCommands.Command command = command();
         return authority.parties().entrySet().stream()
-                .filter(party -> command.addsReplicaOf(party.getValue()) && !command.dismisses(party.getKey()))
+                .filter(party -> command.needsApprovalOf(party.getValue(), party.getKey()))
                 .filter(party -> !approvers().contains(party.getKey()))
                 .map(Map.Entry::getValue)
                 .toList();

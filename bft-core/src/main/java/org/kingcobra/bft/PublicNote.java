@@ -38,16 +38,15 @@ record PublicNote(String title, List<String> fields) {
         return Digest.of(ByteString.copyFromUtf8(print(values)));
     }
 
-    <T> T read(Path file, Function<Iterator<String>, T> parser) throws IOException {
+    /** Refuses any text besides the note's own, because a reader of the file could mistake that text for the signed values. */
+    <T> T read(Path file, Function<Iterator<String>, T> parser, Function<T, String> printer) throws IOException {
         try (InputStream input = Files.newInputStream(file)) {
-            List<String> lines = new String(input.readNBytes(BYTES_MAX), StandardCharsets.UTF_8)
-                    .lines()
-                    .map(String::strip)
-                    .filter(line -> !line.isEmpty())
-                    .toList();
+            byte[] bytes = input.readNBytes(BYTES_MAX + 1);
+            checkArgument(bytes.length <= BYTES_MAX, "the file has surplus text: expected at most %s bytes", BYTES_MAX);
+            List<String> lines = linesOf(new String(bytes, StandardCharsets.UTF_8));
             checkArgument(
-                    lines.size() == fields.size() + 1 && lines.get(0).endsWith(title),
-                    "expected the line '%s', and then %s fields",
+                    lines.size() == fields.size() + 1 && lines.get(0).equals(title),
+                    "expected the line '%s', then %s fields, and no other text",
                     title,
                     fields.size());
             List<String> values = new ArrayList<>();
@@ -56,11 +55,24 @@ record PublicNote(String title, List<String> fields) {
                 checkArgument(line.startsWith(field + ": "), "expected the field '%s'", field);
                 values.add(line.substring(field.length() + 2));
             }
-            return parser.apply(values.iterator());
+            T note = parser.apply(values.iterator());
+            checkArgument(
+                    lines.equals(linesOf(printer.apply(note))),
+                    "a field was altered: it is not written as it was signed");
+            return note;
         } catch (IllegalArgumentException | java.time.DateTimeException e) {
             throw new IOException(
                     file + ": " + SafeText.line(String.valueOf(e.getMessage())) + ". Ask its party for a new copy", e);
         }
+    }
+
+    /** Mail programs and editors may add a byte order mark, blank lines, and white space around a line. */
+    private static List<String> linesOf(String text) {
+        return text.substring(text.startsWith("\uFEFF") ? 1 : 0)
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .toList();
     }
 
     static ClientId key(String hex) {

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.membership;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
@@ -58,6 +57,14 @@ public final class AuthorityCommands {
                     .setReconfigure(encoded.getReconfigure().toBuilder().setParty(party)));
         }
 
+        /**
+         * The same {@linkplain #changeParties change of the parties}, which declares that this party's present key is lost or stolen. It
+         * needs no approval by that key. It is a different command, so the approvals of a planned rotation do not count for it.
+         */
+        public Command replacingLostKeyOf(String party) {
+            return new Command(encoded.toBuilder().setLostKeyOf(party));
+        }
+
         /** The same command under an id that the key holders have chosen. At most one command ever runs under an id. */
         public Command withId(String id) {
             return new Command(encoded.toBuilder().setId(id));
@@ -79,14 +86,27 @@ public final class AuthorityCommands {
                     && !encoded.getAuthority().getKeysList().contains(key.key());
         }
 
-        /** Whether the command gives the authority a key that is not among these. */
-        public boolean addsKeyTo(Authority present) {
-            return !Lists.transform(present.keys(), ClientId::key)
-                    .containsAll(encoded.getAuthority().getKeysList());
+        /** Whether the command admits a party to a group of parties, or gives one of them another key. */
+        public boolean addsPartyKey() {
+            return encoded.getReplaced().getPartiesCount() > 0
+                    && !encoded.getReplaced()
+                            .getKeysList()
+                            .containsAll(encoded.getAuthority().getKeysList());
+        }
+
+        /**
+         * Whether the command needs the approval of this party, whatever the threshold is. Only a party itself knows that a new key or
+         * replica is its own. The exception is a command that {@linkplain #replacingLostKeyOf replaces its lost key}.
+         *
+         * @param key the party's present key
+         */
+        public boolean needsApprovalOf(String party, ClientId key) {
+            boolean replacesKey = encoded.getAuthority().getPartiesList().contains(party) && dismisses(key);
+            return replacesKey ? !encoded.getLostKeyOf().equals(party) : addsReplicaOf(party);
         }
 
         /** Whether the command adds a replica in this party's name. Fields that execution ignores do not count. */
-        public boolean addsReplicaOf(String party) {
+        private boolean addsReplicaOf(String party) {
             return (encoded.hasAuthority() ? encoded.getReplicasList().stream() : Stream.of(encoded.getReconfigure()))
                     .anyMatch(change -> switch (change.getKind()) {
                         case ADD, ADD_STANDBY, ADD_SUCCESSOR ->

@@ -68,14 +68,13 @@ final class CommandText {
     private static String ofTransfer(AuthorityCommandProto command) {
         Authority next = Authority.decode(command.getAuthority());
         List<String> changes = new ArrayList<>(
-                command.getReplaced().getPartiesCount() == 0
-                        ? List.of(of(next))
-                        : difference(Authority.decode(command.getReplaced()), next));
+                command.getReplaced().getPartiesCount() == 0 ? List.of(of(next)) : difference(command, next));
         command.getReplicasList().forEach(change -> changes.add(of(change)));
         return String.join("; ", changes);
     }
 
-    private static List<String> difference(Authority present, Authority next) {
+    private static List<String> difference(AuthorityCommandProto command, Authority next) {
+        Authority present = Authority.decode(command.getReplaced());
         SortedMapDifference<String, ClientId> keys = Maps.difference(present.keysByParty(), next.keysByParty());
         List<String> changes = new ArrayList<>();
         keys.entriesOnlyOnLeft().keySet().forEach(party -> changes.add("expel " + party));
@@ -83,10 +82,14 @@ final class CommandText {
                 .forEach((party, key) -> changes.add("admit " + party + " with the key " + hex(key.key())));
         keys.entriesDiffering()
                 .forEach((party, key) -> changes.add("give " + party + " the new key "
-                        + hex(requireNonNull(key.rightValue()).key())));
+                        + hex(requireNonNull(key.rightValue()).key()) + " instead of "
+                        + hex(requireNonNull(key.leftValue()).key())
+                        + (party.equals(command.getLostKeyOf())
+                                ? ", which is LOST OR STOLEN, so " + party + " need not approve"
+                                : "")));
         if (next.parties().isEmpty()) {
             changes.add(of(next));
-        } else if (changes.isEmpty()
+        } else if ((changes.isEmpty() && command.getReplicasCount() == 0)
                 || next.threshold() != present.threshold()
                 || next.keys().size() != present.keys().size()) {
             changes.add("require " + next.threshold() + " of " + next.keys().size() + " approvals instead of "

@@ -123,6 +123,13 @@ final class ServiceBugs {
                         "a command uses up its own approvals only, so a spare one can later undo it",
                         in("governance.Approvals", "!command.hasRequest() && isChange(other)", "false")),
                 bug(
+                        "rotation-without-the-old-key",
+                        "a planned key rotation runs without the approval of its party, so a swapped card takes a rival's key",
+                        new Edit(
+                                "org.kingcobra.bft.membership.AuthorityCommands",
+                                "!encoded.getLostKeyOf().equals(party)",
+                                "false")),
+                bug(
                         "turn-for-each-key",
                         "each key of a party has its own turn in the queues",
                         in("governance.PartyKeys", "partyOf(key).map(this::accountOf).orElse(key)", "key")),

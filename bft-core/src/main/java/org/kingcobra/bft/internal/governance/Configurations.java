@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.governance;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashSet;
@@ -161,10 +162,18 @@ public final class Configurations {
                                                             .orElse(party)
                                                             .equals(party)),
                                     party));
+                    checkLostKey(now.authority().orElseThrow(), next, command.getLostKeyOf());
                     checkReplicas(now, next, command.getReplicasList());
                     return changed(next, command.getReplicasList());
                 },
                 command.getReplicasList().stream().anyMatch(ReconfigureProto::getMayLowerF));
+    }
+
+    private static void checkLostKey(Authority present, Authority next, String party) {
+        CoreReason.LOST_KEY_NOT_REPLACED.check(party.isEmpty()
+                || Maps.difference(present.keysByParty(), next.keysByParty())
+                        .entriesDiffering()
+                        .containsKey(party));
     }
 
     /** A party comes and goes with its replicas. As in any other change, one voter leaves at most. */

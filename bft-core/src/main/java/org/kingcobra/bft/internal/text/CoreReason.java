@@ -127,6 +127,8 @@ public enum CoreReason implements Reason {
     PARTIES_NOT_NAMED("the command does not list the current parties, so its approvers cannot see what it changes:"
             + " propose it again"),
     PARTY_KEY_TAKEN("the new key of {0} belongs to another party or to the group: generate a new one"),
+    LOST_KEY_NOT_REPLACED(
+            "the command declares a party's key lost or stolen, but does not replace it: make a card with a new key"),
     TOO_MANY_REPLICA_CHANGES(
             "a command may change each replica only once, and at most one voter: change the others first"),
     UNRELATED_REPLICA_CHANGE(

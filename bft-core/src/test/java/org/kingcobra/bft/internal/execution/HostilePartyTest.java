@@ -151,6 +151,14 @@ class HostilePartyTest {
         change.accept(as("cedar"));
     }
 
+    private void rotateKeyOfDelta() {
+        Authority next = with("delta", group.client("renewed").id());
+        List.of("delta", "acme")
+                .forEach(party -> assertThrows(
+                        MoreApprovalsNeededException.class, () -> as(party).transferTo(next)));
+        as("bolt").transferTo(next);
+    }
+
     private Authority with(String party, ClientId key) {
         Map<String, ClientId> next =
                 new TreeMap<>(executor.configuration().authority().orElseThrow().keysByParty());
@@ -337,8 +345,7 @@ class HostilePartyTest {
     void aSuspensionSurvivesAKeyRotationAndARecovery() throws MalformedStateException {
         Identity eve = newClient("delta");
         decide(authority -> authority.suspend("delta"));
-        decide(authority ->
-                authority.transferTo(with("delta", group.client("renewed").id())));
+        rotateKeyOfDelta();
         assertRefused("party is suspended", () -> group.client("renewed").call(new Whose()));
 
         BatchExecutor successor = newGroup().unwrap(BatchExecutor.class);
@@ -368,7 +375,7 @@ class HostilePartyTest {
         Identity replica = ServiceHarness.identity("its replica");
         PartyCard card = PartyCard.sign(
                 "echo", ServiceHarness.identity("echo"), replica, Address.parse("echo:1"), Instant.EPOCH);
-        decide(authority -> authority.admit(card, OptionalInt.of(3)));
+        decide(authority -> authority.admit("echo", card, OptionalInt.of(3)));
         decide(authority -> authority.suspend("echo"));
         List<ByteString> envelopes = Stream.of(
                         CoreCommands.clockReading(1),
@@ -433,8 +440,7 @@ class HostilePartyTest {
                                         Digest.hasher().add(i).digest().bytes()))
                                 .in(0))
                         .toList());
-        decide(authority ->
-                authority.transferTo(with("delta", group.client("renewed").id())));
+        rotateKeyOfDelta();
 
         assertEquals(2_103, as("renewed").permits().size());
         assertEquals(2_102, as("renewed").dropPermitsSince(theft));
@@ -452,7 +458,12 @@ class HostilePartyTest {
     void anApproverReadsWhoseKeyChanges() {
         Authority next = with("cedar", group.client("of delta").id());
         assertThrows(MoreApprovalsNeededException.class, () -> as("delta").transferTo(next));
-        assertTrue(as("acme").proposals().get(0).command().toString().matches("give cedar the new key \\w{64}"));
+        assertTrue(as("acme")
+                .proposals()
+                .get(0)
+                .command()
+                .toString()
+                .matches("give cedar the new key \\w{64} instead of \\w{64}"));
         for (AuthorityCommands.Command hidden :
                 List.of(AuthorityCommands.transferTo(next), AuthorityCommands.changeParties(next, next, List.of()))) {
             assertRefused(
@@ -484,7 +495,7 @@ class HostilePartyTest {
                         ServiceHarness.identity("its replica"));
         as("delta").permit(card.key());
         as("delta").permit(card.replicaKey());
-        decide(authority -> authority.admit(card, OptionalInt.of(3)));
+        decide(authority -> authority.admit("echo", card, OptionalInt.of(3)));
         assertEquals("echo", group.client("echo").call(new Whose()));
         assertEquals(card.replicaKey(), executor.turnOf(card.replicaKey()));
         assertEquals("echo", executor.configuration().holder(1).orElseThrow().party());

@@ -179,10 +179,11 @@ class PartyStandbysTest {
     }
 
     @Test
-    void theOthersRotateAllKeysOfAPartyWithoutItsOldKey() {
+    void theOthersReplaceAllKeysOfAPartyThatHasLostItsKey() {
         AuthorityCommands.Command renewal = changeParties(
-                keys -> keys.put("g", key("renewed")),
-                AuthorityCommands.addSuccessor(10, 6, key("new"), "").runBy("g"));
+                        keys -> keys.put("g", key("renewed")),
+                        AuthorityCommands.addSuccessor(10, 6, key("new"), "").runBy("g"))
+                .replacingLostKeyOf("g");
         OPERATORS.subList(0, 4).forEach(party -> expect(CoreStatus.APPROVAL_RECORDED, order(party, renewal)));
         expect(CoreStatus.DONE, order("e", renewal));
     }

@@ -205,11 +205,11 @@ class PartiesIT {
                         "d",
                         key("d2").id()),
                 3);
-        List.of("c", "d")
+        List.of("a", "c", "d")
                 .forEach(name ->
                         assertRefused("proposal 1 has", () -> party(name).transferTo(renewed)));
         GroupAuthority honest = party("a");
-        honest.approve(honest.proposals().get(0));
+        party("b").transferTo(renewed);
 
         ChronicleGroup.await(() -> IntStream.range(0, 4)
                 .allMatch(id -> group.server(id).endpoint.replica.inspect(state -> !state.permits(key("b").id()))));

@@ -66,6 +66,16 @@ class CheatingPartyTest {
     }
 
     @Test
+    void noCommandTakesACardWithoutThePartysName(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("b.card"), card("a2").text());
+        for (String command : List.of("admit", "renew", "replace-lost-key")) {
+            CommandRun run = CommandRun.of("govern", command, file.toString());
+            assertEquals(ExitCode.USAGE, run.status());
+            assertTrue(run.err().contains("CARD"), run.err());
+        }
+    }
+
+    @Test
     void aSuccessorBringsNoForeignNames(@TempDir Path folder) throws IOException {
         GroupConfig old = cards("a").found(GroupConfig.Rules.defaults(), Map.of(), folder);
         Path trusted = folder.resolve("trusted.yaml");

@@ -59,6 +59,9 @@ final class AuthorityDraws {
                                 .addAllKeys(Lists.transform(present.keys(), ClientId::key))
                                 .setThreshold(present.threshold())
                                 .addAllParties(present.parties().values()));
+                if (command.hasReplaced() && onceIn(3)) {
+                    command.setLostKeyOf(random.pick(command.getReplaced().getPartiesList()));
+                }
             }
             case DROP_PERMITS_SINCE -> command.setDropPermitsSince(group.sequence() - random.below(40));
             case CLIENT_POLICY ->

@@ -180,8 +180,7 @@ final class ModelAuthority {
         long others = open.stream()
                 .filter(each -> !each.key.equals(key) && each.command.equals(command))
                 .count();
-        if (others + 1 >= members.newest().authority().orElseThrow().threshold()
-                && hasOperatorsApproval(key, command)) {
+        if (others + 1 >= members.newest().authority().orElseThrow().threshold() && hasOwnersApprovals(key, command)) {
             effect.run();
             open.clear();
             if (command.hasErase()) {
@@ -201,15 +200,17 @@ final class ModelAuthority {
         return false;
     }
 
-    /** A command that adds a replica needs the approval of that replica's party. */
-    private boolean hasOperatorsApproval(ClientId sender, AuthorityCommandProto command) {
-        String party = command.getReconfigure().getParty();
-        return party.isEmpty()
-                || !command.getReconfigure().getKind().name().startsWith("ADD")
-                || partyOf(sender).equals(party)
-                || open.stream()
-                        .anyMatch(each -> each.command.equals(command)
-                                && partyOf(each.key).equals(party));
+    /** A party must approve a new replica or key in its name, unless the command declares its key lost. */
+    private boolean hasOwnersApprovals(ClientId sender, AuthorityCommandProto command) {
+        Set<String> missing = members.partiesWithAnotherKeyIn(command.getAuthority());
+        missing.remove(command.getLostKeyOf());
+        if (command.getReconfigure().getKind().name().startsWith("ADD")) {
+            missing.add(command.getReconfigure().getParty());
+        }
+        missing.remove("");
+        missing.remove(partyOf(sender));
+        open.stream().filter(each -> each.command.equals(command)).forEach(each -> missing.remove(partyOf(each.key)));
+        return missing.isEmpty();
     }
 
     /** The client that a command puts on the list or takes off it; empty for other commands. */

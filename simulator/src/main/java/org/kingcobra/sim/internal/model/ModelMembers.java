@@ -296,12 +296,28 @@ final class ModelMembers {
                         .allMatch(
                                 each -> each.parties().getOrDefault(key, party).equals(party)),
                 CoreRefusal.PARTY_WITH_ANOTHERS_KEY));
+        require(
+                command.getLostKeyOf().isEmpty()
+                        || partiesWithAnotherKeyIn(successor).contains(command.getLostKeyOf()),
+                CoreRefusal.LOST_KEY_NOT_REPLACED);
         requireOneVoteEach(newest().members().values(), names);
         Configuration next = new Configuration(
                 chain.size(),
                 newest().members(),
                 Optional.of(new Authority(holders, successor.getThreshold(), parties)));
         return propose(new Proposal(next, Optional.empty()), /* mayLowerF= */ false);
+    }
+
+    /** The present parties that a well-formed successor lists with another key. */
+    Set<String> partiesWithAnotherKeyIn(AuthorityProto successor) {
+        Set<String> changed = new TreeSet<>();
+        newest().parties().forEach((key, party) -> {
+            int index = successor.getPartiesList().indexOf(party);
+            if (index >= 0 && !successor.getKeys(index).equals(key.key())) {
+                changed.add(party);
+            }
+        });
+        return changed;
     }
 
     void takeOver(int voter, ClientId standby) {

@@ -107,6 +107,7 @@ final class ChangeChecks {
         flawed.put(
                 "governs with a replica's key",
                 business.changeTo(with(party, group.voterOf(party).key.id())));
+        flawed.put("declares a key lost that stays", business.changeTo(rotated).replacingLostKeyOf(rival));
         flawed.put("governs as the group itself", business.changeTo(with(party, ClientId.AUTHORITY)));
         flawed.put("expels a party without its replica", business.changeTo(without(rival)));
         flawed.put(

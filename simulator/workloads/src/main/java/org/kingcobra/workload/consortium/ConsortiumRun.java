@@ -66,6 +66,7 @@ final class ConsortiumRun implements AutoCloseable {
         KEY_ROTATION(45),
         SECOND_KEY_ROTATION(20),
         SECOND_VOTE(15),
+        SWAPPED_CARD(30),
         CONVICTION(25),
         EXPULSION(25),
         FLAWED_CHANGES(80),
@@ -206,6 +207,7 @@ final class ConsortiumRun implements AutoCloseable {
                 histories().awaitComplete();
                 changes().seekSecondVote(random.pick(group.voters()).party);
             }
+            case SWAPPED_CARD -> offerSwappedCard();
             case CONVICTION -> convict();
             case EXPULSION -> expel();
             case FLAWED_CHANGES -> new ChangeChecks(group, business).proposeAll();
@@ -470,6 +472,19 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     /** A newcomer joins, so that f stays. Then a hostile party must leave, and its storage is freed. */
+    /** After the expulsion of the only hostile party, any party plays its part. */
+    private void offerSwappedCard() {
+        String rival = random.pick(business.honestParties(group));
+        List<String> others = new Council(group, business).partiesBesides(rival);
+        changes()
+                .offerSwappedCard(
+                        others.stream()
+                                .filter(group.forger.parties::contains)
+                                .findFirst()
+                                .orElse(others.get(0)),
+                        rival);
+    }
+
     private void expel() throws IOException, InterruptedException, MalformedStateException {
         PartyMachine old = group.voterOf(random.pick(group.forger.parties));
         SweepChecks sweep = new SweepChecks(business, old.party);

@@ -17,7 +17,11 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 record Council(PartyGroup group, DailyBusiness business) {
     /** The shipped facade, with the key of an honest party. */
     GroupAuthority authority() {
-        return new GroupAuthority(new PartyClient(group, business.operator(group)));
+        return authorityOf(business.honestParties(group).get(0));
+    }
+
+    GroupAuthority authorityOf(String party) {
+        return new GroupAuthority(new PartyClient(group, business.keyOf(party)));
     }
 
     /** The parties in a random order. */
@@ -31,17 +35,36 @@ record Council(PartyGroup group, DailyBusiness business) {
         return group.call(business.keyOf(party), business.ofAuthority(command));
     }
 
+    /** The other parties in a random order. */
+    List<String> partiesBesides(String absent) {
+        return parties().stream().filter(party -> !party.equals(absent)).toList();
+    }
+
     /** Decides the command that the shipped facade computes. */
     void decide(Consumer<GroupAuthority> change) {
+        decide(change, parties());
+    }
+
+    /** The first honest approver proposes. */
+    void decide(Consumer<GroupAuthority> change, List<String> approvers) {
+        String proposer = business.honestParties(group).stream()
+                .filter(approvers::contains)
+                .findFirst()
+                .orElseThrow();
+        Proposal proposal = propose(proposer, change);
+        decide(proposal.command().approving(proposal.number()), approvers);
+    }
+
+    /** The open proposal after a party has sent the command that the shipped facade computes. */
+    Proposal propose(String party, Consumer<GroupAuthority> change) {
         try {
-            change.accept(authority());
+            change.accept(authorityOf(party));
             throw new Breach(CORE_RULES, "one party decides alone");
         } catch (Governance.MoreApprovalsNeededException pending) {
-            Proposal proposal = authority().proposals().stream()
+            return authorityOf(party).proposals().stream()
                     .filter(each -> each.number() == pending.proposal())
                     .findFirst()
                     .orElseThrow();
-            decide(proposal.command().approving(proposal.number()));
         }
     }
 

@@ -17,7 +17,10 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -67,7 +70,8 @@ final class PartyChanges {
         if (fate != OldReplica.RUNS) {
             old.crash();
         }
-        PartyCard card = approveRotation(party);
+        PartyCard card =
+                fate != OldReplica.RUNS && group.random.below(2) == 0 ? replaceLostKey(party) : approveRotation(party);
         awaitVote(card.replicaKey(), () -> {
             if (fate == OldReplica.STOLEN) {
                 rejoinAs(old);
@@ -88,8 +92,54 @@ final class PartyChanges {
     private PartyCard approveRotation(String party) {
         Identity key = group.random.below(4) == 0 ? business.keyOf(party) : group.keys.identity("party");
         PartyCard card = group.cards.sign(party, key, group.agreedTime());
-        changeParties(authority -> authority.renew(card), keys -> keys.put(party, key));
+        changeParties(authority -> authority.renew(party, card), council.parties(), keys -> keys.put(party, key));
         return card;
+    }
+
+    /** The party's own key is gone together with its replica, so it approves nothing. */
+    private PartyCard replaceLostKey(String party) {
+        Identity key = group.keys.identity("party");
+        PartyCard card = group.cards.sign(party, key, group.agreedTime());
+        changeParties(
+                authority -> authority.replaceLostKey(party, card),
+                council.partiesBesides(party),
+                keys -> keys.put(party, key));
+        return card;
+    }
+
+    /**
+     * A hostile party announces its own rotation, with a card in a rival's name. The shipped facade must sign nothing. If the other
+     * parties approve nevertheless, the rival must keep its key, also when the hostile party then declares that key lost.
+     */
+    void offerSwappedCard(String hostile, String rival) {
+        PartyCard card = group.cards.sign(rival, group.keys.identity("party"), group.agreedTime());
+        Proposal planned = council.propose(hostile, authority -> authority.renew(rival, card));
+        requireUnsigned(authority -> authority.renew(hostile, card));
+        requireUnsigned(authority -> authority.replaceLostKey(hostile, card));
+        requireUnsigned(authority -> authority.admit("newcomer", card, OptionalInt.empty()));
+        requireUnsigned(authority -> authority.approve(planned));
+
+        Reply last = council.tryToDecide(planned.command(), council.partiesBesides(rival));
+        Breach.unless(
+                last.is(CoreStatus.APPROVAL_RECORDED),
+                ONE_VOTE,
+                "a rotation without the approval of %s gets %s",
+                rival,
+                last);
+        Proposal lost = council.propose(hostile, authority -> authority.replaceLostKey(rival, card));
+        Breach.unless(
+                lost.approvals().size() == 1, ONE_VOTE, "the approvals of a planned rotation count for a lost key");
+    }
+
+    private void requireUnsigned(Consumer<GroupAuthority> approval) {
+        try {
+            approval.accept(council.authority().reviewedBy(command -> {
+                throw new Breach(ONE_VOTE, "a swapped card makes an honest party sign: " + command);
+            }));
+        } catch (IllegalArgumentException refused) {
+            return;
+        }
+        throw new Breach(ONE_VOTE, "a swapped card is not refused");
     }
 
     /** A thief tries to keep the membership busy with new incarnations. */
@@ -107,7 +157,10 @@ final class PartyChanges {
                 step);
         Identity key = group.keys.identity("party");
         PartyCard card = group.cards.sign(party, key, group.agreedTime());
-        changeParties(authority -> authority.admit(card, OptionalInt.empty()), keys -> keys.put(party, key));
+        changeParties(
+                authority -> authority.admit(party, card, OptionalInt.empty()),
+                council.parties(),
+                keys -> keys.put(party, key));
         awaitVote(card.replicaKey(), () -> {});
         finish();
         requireReplicasOf(card);
@@ -119,7 +172,10 @@ final class PartyChanges {
         group.links.silence(List.of(party), step);
         boolean lowersF = new GroupSize(business.partyKeys.size() - 1).f()
                 < group.configuration().size().f();
-        changeParties(authority -> authority.expel(party, OptionalInt.empty(), lowersF), keys -> keys.remove(party));
+        changeParties(
+                authority -> authority.expel(party, OptionalInt.empty(), lowersF),
+                council.parties(),
+                keys -> keys.remove(party));
         finish();
         Breach.unless(replicasOf(party).isEmpty(), ONE_VOTE, "%s keeps a replica after its expulsion", party);
     }
@@ -169,9 +225,10 @@ final class PartyChanges {
         finish();
     }
 
-    private void changeParties(Consumer<GroupAuthority> change, Consumer<Map<String, Identity>> effect) {
+    private void changeParties(
+            Consumer<GroupAuthority> change, List<String> approvers, Consumer<Map<String, Identity>> effect) {
         long number = group.configuration().number() + 1;
-        council.decide(change);
+        council.decide(change, approvers);
         if (group.oracle.isPredicting()) {
             business.round(group);
         }

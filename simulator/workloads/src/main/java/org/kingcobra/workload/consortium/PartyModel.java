@@ -19,6 +19,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.AuthorityProto;
+import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
@@ -201,14 +203,22 @@ final class PartyModel {
         return reply;
     }
 
-    /** A party must approve its own new replica, unless it also gets a new key. */
+    /** A party must approve its own new replica or key, unless the command declares its key lost. */
     private boolean lacksOwner(AuthorityCommandProto command, Proposal proposal) {
         Map<String, ClientId> keys = chain.newest().authority().orElseThrow().keysByParty();
-        return (command.hasAuthority() ? command.getReplicasList().stream() : Stream.of(command.getReconfigure()))
+        AuthorityProto next = command.getAuthority();
+        Stream<String> withNewKey = keys.entrySet().stream()
+                .filter(party -> next.getPartiesList().contains(party.getKey())
+                        && !next.getKeysList().contains(party.getValue().key()))
+                .map(Map.Entry::getKey);
+        Stream<String> withNewReplica = (command.hasAuthority()
+                        ? command.getReplicasList().stream()
+                        : Stream.of(command.getReconfigure()))
                 .filter(change -> change.getKind().name().startsWith("ADD"))
-                .flatMap(change -> Stream.ofNullable(keys.get(change.getParty())))
-                .filter(key -> !command.hasAuthority()
-                        || command.getAuthority().getKeysList().contains(key.key()))
+                .map(ReconfigureProto::getParty);
+        return Stream.concat(withNewKey, withNewReplica)
+                .filter(party -> !party.equals(command.getLostKeyOf()))
+                .flatMap(party -> Stream.ofNullable(keys.get(party)))
                 .anyMatch(key -> !proposal.approvers().contains(key));
     }
 
