@@ -71,7 +71,7 @@ class CheatingPartyTest {
         for (String command : List.of("admit", "renew", "replace-lost-key")) {
             CommandRun run = CommandRun.of("govern", command, file.toString());
             assertEquals(ExitCode.USAGE, run.status());
-            assertTrue(run.err().contains("CARD"), run.err());
+            assertTrue(run.err().contains("Missing required parameter: 'CARD'"), run.err());
         }
     }
 
