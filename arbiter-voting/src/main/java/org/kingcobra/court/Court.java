@@ -1,34 +1,12 @@
 package org.kingcobra.court;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.Context.StandingRegistry;
-import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Standing;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.court.CourtCommands.ListMembers;
-import org.kingcobra.court.CourtCommands.ListSuspended;
-import org.kingcobra.court.CourtCommands.LookUpMember;
-import org.kingcobra.court.CourtCommands.LookUpRules;
-import org.kingcobra.court.Scores.ScoreKey;
-import org.kingcobra.fusion.service.ContractScore;
-import org.kingcobra.fusion.service.SensorAccused;
-import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
-import org.kingcobra.mac.Money;
-import org.kingcobra.mac.Spend;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.request.RequestService.MarketCourt;
-import org.kingcobra.request.TypeId;
 
 /**
  * The replicated service that settles disputes between clients, and sanctions clients that misbehave.
@@ -45,19 +23,19 @@ import org.kingcobra.request.TypeId;
  *   <li>Advisory data, such as quality of service, reputation scores and notes on unusual prices, helps clients choose
  *       partners and never causes a sanction.
  * </ol>
+ *
+ * <p>This class is thread-safe.
  */
 @API(status = API.Status.STABLE)
-public final class Court implements StandingRegistry, MarketCourt {
+public final class Court {
     /**
      * The court's tag. It is higher than those of the ledger, fusion and the market, so the court receives their
      * events.
      */
-    public static final int TAG = COURT_TAG;
+    public static final int TAG = MarketCourt.COURT_TAG;
 
+    /** The name of the service, as in the paths of the HTTP gateway. */
     public static final String NAME = "court";
-
-    /** A record takes about ten look-ups, and most of them find nothing. The kit charges too little for those. */
-    private static final int STEPS_PER_RECORD = 768;
 
     /** The {@link CourtLimits} that tests make smaller. */
     record Capacity(int members, int arbiters, int disputes) {
@@ -65,196 +43,31 @@ public final class Court implements StandingRegistry, MarketCourt {
                 new Capacity(CourtLimits.MEMBERS, CourtLimits.ARBITERS, CourtLimits.SERVICE_DISPUTES);
     }
 
-    private final CourtRules rules;
-    private final Treasury treasury;
-    private final Members members;
-    private final Availabilities availabilities;
-    private final Verdicts verdicts;
-    private final Scores scores;
-    private final Fees fees;
-    private final PriceNotes notes;
-    private final Warranties warranties;
-    private final TrackRecords records;
+    private Court() {}
 
-    private Court(Definition service, CourtRules rules, Capacity capacity) {
-        this.rules = service.setting("rules", rules);
-        service.setting("limits", capacity);
-        // The CourtLimits and the buyers' quotas in the market bound the maps. A quota here could prevent a defence.
-        service.capacity(Long.MAX_VALUE);
-        service.temporaryRefusals(
-                CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL, CourtStatus.NOT_ENOUGH_ARBITERS);
-        service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);
-        treasury = new Treasury(service);
-        members = new Members(service, rules, treasury, capacity);
-        availabilities = new Availabilities(service, members);
-        warranties = new Warranties(service, members);
-        verdicts = new Verdicts(service, rules.authority(), members, treasury, warranties);
-        records = new TrackRecords(service, members, verdicts);
-        scores = new Scores(service, verdicts::alarm);
-        fees = new Fees(service, rules.feePerSeat(), treasury);
-        notes = new PriceNotes(service, members);
-
-        TradeSamples samples = new TradeSamples(service, members);
-        DisputeWindows windows = new DisputeWindows(service, availabilities, scores, warranties, samples);
-        TradeDisputes trades = new TradeDisputes(service, windows, samples, records, fees);
-        ServiceDisputes disputes = new ServiceDisputes(service, members, records, fees, capacity.disputes());
-        var unusedProcedure =
-                new Procedure(service, rules, new Procedure.Parts(members, verdicts, fees, trades, disputes));
-        var unusedDeclines = new DeclineNotes(service, members, notes);
-        var unusedCitations = new Citations(service, members);
-        var unusedTree = new ReportingLines(service, members, availabilities);
-
-        Definition forServices = service.onlyForServices(CourtStatus.ONLY_FOR_SERVICES);
-        forServices.action(Offence.Prove.class, verdicts::prove);
-        forServices.action(
-                Offence.Observe.class,
-                (seen, call) -> scores.observe(new ScoreKey(seen.key(), seen.offence()), seen.isBad(), call));
-
-        service.on(DoubleSpendAttempted.class, this::onDoubleSpend);
-        service.on(SensorAccused.class, this::onSensorAccused);
-        declareQueries(service);
-    }
-
-    private void declareQueries(Definition service) {
-        service.query(LookUpRules.class, query -> rules);
-        Function<ClientId, MemberRecord> chargedRecord = key -> {
-            service.spend(STEPS_PER_RECORD);
-            return record(key);
-        };
-        service.query(LookUpMember.class, query -> chargedRecord.apply(query.key()));
-        service.query(
-                ListSuspended.class,
-                query -> members.suspendedAfter(query.after())
-                        .limit(CourtLimits.LISTED_MEMBERS)
-                        .map(chargedRecord)
-                        .toList());
-        service.query(
-                ListMembers.class,
-                query -> members.keysAfter(query.after())
-                        .limit(CourtLimits.LISTED_MEMBERS)
-                        .map(chargedRecord)
-                        .toList());
-    }
-
-    /** Returns the mount of a court. All replicas of a group need the same rules. */
+    /**
+     * Returns the mount of a court. All replicas of a group need the same rules.
+     *
+     * @param rules the court's settings
+     * @return the mount, for a group that also has the ledger
+     */
     public static Mount mount(CourtRules rules) {
         return mount(rules, Capacity.DEFAULT);
     }
 
     static Mount mount(CourtRules rules, Capacity capacity) {
-        return Services.mount(TAG, NAME, service -> new Court(service, rules, capacity));
+        return Services.mount(TAG, NAME, service -> new CourtService(service, rules, capacity));
     }
 
-    /** The mounts of a ledger, a market and a court, which share the court's authority. */
+    /**
+     * The mounts of a ledger, a market and a court, which share the court's authority.
+     *
+     * @param rules the court's settings
+     * @param money the ledger's settings
+     * @return the three mounts
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public static Mount[] withMarket(CourtRules rules, LedgerConfiguration money) {
         return new Mount[] {Ledger.mount(money), RequestService.mount(rules.authority()), mount(rules)};
-    }
-
-    /** The damage is the value of the whole slip, because none of it was honoured. */
-    private void onDoubleSpend(DoubleSpendAttempted attempt, Invocation call) {
-        Ledger ledger = call.service(Ledger.class);
-        List<Spend> promised = DoubleSpend.decode(attempt.evidence())
-                .match(proof -> proof.slip().spends(), reason -> List.<Spend>of());
-        long damage = promised.stream()
-                .map(Spend::coin)
-                .distinct()
-                .mapToLong(ledger::value)
-                .sum();
-        Spend first = promised.get(0);
-        String subject = CourtReason.SLIP_NOT_HONOURED.with(
-                first.coin().serial(), first.hop(), attempt.receiver().abbreviated());
-        verdicts.prove(
-                new Offence.Prove(
-                        Offence.named(Verdict.DOUBLE_SPEND),
-                        attempt.spender(),
-                        subject,
-                        attempt.evidence(),
-                        Optional.of(new Offence.Damage(attempt.receiver(), damage))),
-                call);
-    }
-
-    /** Anybody can open a channel and fill it with keys, so only alarms in the authority's channels reach the record. */
-    private void onSensorAccused(SensorAccused accused, Invocation call) {
-        if (accused.evidenceClass() == EvidenceClass.PROOF) {
-            String subject = CourtReason.TWO_READINGS.with(accused.round(), accused.channel());
-            verdicts.prove(
-                    new Offence.Prove(
-                            Offence.named(Verdict.SENSOR_EQUIVOCATION),
-                            accused.sensor(),
-                            subject,
-                            accused.evidence(),
-                            Optional.empty()),
-                    call);
-        } else if (actsAsAuthority(accused.owner(), call)) {
-            String observed = CourtReason.READINGS_MISSED.with(accused.channel(), accused.round());
-            verdicts.alarm(
-                    new ScoreKey(accused.sensor(), Offence.named(Verdict.FALSE_READINGS)),
-                    Verdict.Alarm.of(ContractScore.TEST, observed, CourtReason.HONEST_SENSOR_MISSES.with()),
-                    call);
-        }
-    }
-
-    /** A key that governs the group alone needs no proposal for its channels. */
-    private boolean actsAsAuthority(ClientId key, Invocation call) {
-        return key.equals(rules.authority())
-                || (rules.authority().equals(ClientId.AUTHORITY)
-                        && call.context()
-                                .configurations()
-                                .flatMap(chain -> chain.newest().authority())
-                                .filter(held -> held.isMetBy(List.of(key)))
-                                .isPresent());
-    }
-
-    @Override
-    @API(status = API.Status.INTERNAL)
-    public Standing standing(ClientId key) {
-        return members.standing(key);
-    }
-
-    @Override
-    @API(status = API.Status.INTERNAL)
-    public int routingWeight(ClientId seller) {
-        return availabilities.routingWeight(seller);
-    }
-
-    @Override
-    @API(status = API.Status.INTERNAL)
-    public long disputeFee() {
-        return CourtRules.SEATS * rules.feePerSeat();
-    }
-
-    @Override
-    @API(status = API.Status.INTERNAL)
-    public Duration maxCaseDuration() {
-        return CourtRules.maxCaseDuration(rules.responseTime());
-    }
-
-    @Override
-    @API(status = API.Status.INTERNAL)
-    public boolean covers(ClientId seller, ClientId buyer, TypeId type, long warranty, Invocation call) {
-        return warranties.covers(seller, buyer, type, warranty, call);
-    }
-
-    /** The record of a key, which need not be a member. */
-    @API(status = API.Status.INTERNAL)
-    public MemberRecord record(ClientId key) {
-        return new MemberRecord(
-                key,
-                members.name(key),
-                standing(key),
-                members.bond(key),
-                warranties.staked(key),
-                members.leavesAt(key),
-                new MemberRecord.Availability(availabilities.qosMillionths(key), members.attendance(key)),
-                new MemberRecord.Integrity(members.sentence(key), scores.of(key)),
-                records.of(key, verdicts.namedAsSellerFor(key)),
-                notes.of(key));
-    }
-
-    /** All bonds, fees and unpaid debts. The court's {@link Money#account} holds at least this much. It reads all of them. */
-    @API(status = API.Status.INTERNAL)
-    public long liabilities() {
-        return members.held() + fees.held() + treasury.owed();
     }
 }

@@ -70,24 +70,41 @@ public record CourtCase(
                 List.of());
     }
 
-    /** The hash by which a party commits to a secret nonce. It reveals the nonce after the other party has chosen its own. */
+    /**
+     * The hash by which a party commits to a secret nonce. It reveals the nonce after the other party has chosen its own.
+     *
+     * @param nonce a value that the other party cannot predict
+     * @return the commitment, which depends on the nonce alone
+     */
     public static Digest commitment(Digest nonce) {
         return Digest.hasher().addSized(COMMITMENT_DOMAIN).add(nonce).digest();
     }
 
-    /** The seed of {@link Panel#draw}. */
+    /**
+     * The seed of {@link Panel#draw}.
+     *
+     * @return the hash of the number and the lot
+     */
     public Digest seed() {
         Digest.Hasher hasher = Digest.hasher().add(number);
         lot.forEach(hasher::add);
         return hasher.digest();
     }
 
-    /** The panel that sits, or sat last. There is one from the phase {@link Phase#SEAL} on. */
+    /**
+     * The panel that sits, or sat last. There is one from the phase {@link Phase#SEAL} on.
+     *
+     * @return the last of the panels
+     */
     public Panel panel() {
         return panels.get(panels.size() - 1);
     }
 
-    /** The keys whose step is due. */
+    /**
+     * The keys whose step is due.
+     *
+     * @return one party, or the arbiters who have yet to seal or reveal
+     */
     public List<ClientId> awaited() {
         return switch (phase) {
             case ANSWER, ACCUSED_NONCE -> List.of(matter.accused());
@@ -99,7 +116,11 @@ public record CourtCase(
         };
     }
 
-    /** Whether the nonce that is due must open the commitment at the start of the {@link #lot}. */
+    /**
+     * Whether the nonce that is due must open the commitment at the start of the {@link #lot}.
+     *
+     * @return {@code false} if the party may send any nonce, or none is due
+     */
     public boolean awaitsCommittedNonce() {
         return (phase == Phase.NONCE || phase == Phase.ACCUSED_NONCE) && lot.size() == COMPLETE_LOT - 1;
     }

@@ -31,11 +31,21 @@ public final class CourtCommands {
      * @param bond the whole bond, if it is to exceed {@link CourtRules#bond}. The excess covers warranties
      */
     public record Join(String name, Optional<Long> bond) implements Command<Done> {
+        /**
+         * Checks the name.
+         *
+         * @param name 1 to 64 characters, which need not be unique
+         * @param bond the whole bond, or empty for the least one
+         */
         public Join {
             CourtLimits.checkName("a name", name);
         }
 
-        /** Joins with the least bond. */
+        /**
+         * Joins with the least bond.
+         *
+         * @param name 1 to 64 characters, which need not be unique
+         */
         public Join(String name) {
             this(name, Optional.empty());
         }
@@ -61,6 +71,12 @@ public final class CourtCommands {
 
     /** The authority ends a sentence. The rest of a forfeited bond goes back to the member, and the reason is recorded. */
     public record Lift(ClientId key, String reason) implements Command<Lifted> {
+        /**
+         * Checks the reason.
+         *
+         * @param key the suspended key
+         * @param reason 1 to 512 characters
+         */
         public Lift {
             CourtLimits.checkText("a reason", reason);
         }
@@ -80,12 +96,21 @@ public final class CourtCommands {
      *     unless it reveals the nonce
      */
     public record Dispute(RequestId request, Optional<Digest> commitment) implements Command<Long> {
-        /** Disputes without a commitment. The case reaches a verdict even if the buyer takes no further step. */
+        /**
+         * Disputes without a commitment. The case reaches a verdict even if the buyer takes no further step.
+         *
+         * @param request the request whose dispute window is open
+         */
         public Dispute(RequestId request) {
             this(request, Optional.empty());
         }
 
-        /** Disputes with a commitment. */
+        /**
+         * Disputes with a commitment.
+         *
+         * @param request the request whose dispute window is open
+         * @param commitment {@link CourtCase#commitment} of a secret nonce
+         */
         public Dispute(RequestId request, Digest commitment) {
             this(request, Optional.of(commitment));
         }
@@ -103,12 +128,22 @@ public final class CourtCommands {
      */
     public record Contest(long caseNumber, Optional<Digest> commitment, boolean appealIfAbsent)
             implements Command<Done> {
-        /** Contests before all arbiters. They vote at once, and there is no appeal. */
+        /**
+         * Contests before all arbiters. They vote at once, and there is no appeal.
+         *
+         * @param caseNumber the number of the case
+         */
         public Contest(long caseNumber) {
             this(caseNumber, Optional.empty(), /* appealIfAbsent= */ false);
         }
 
-        /** Contests before a random panel. {@code Litigant.contest} sends this, and keeps the nonce for you. */
+        /**
+         * Contests before a random panel. {@code Litigant.contest} sends this, and keeps the nonce for you.
+         *
+         * @param caseNumber the number of the case
+         * @param commitment {@link CourtCase#commitment} of a secret nonce
+         * @param appealIfAbsent whether the court appeals for an absent seller on the market
+         */
         public Contest(long caseNumber, Digest commitment, boolean appealIfAbsent) {
             this(caseNumber, Optional.of(commitment), appealIfAbsent);
         }
@@ -138,11 +173,14 @@ public final class CourtCommands {
     /** A member rates a key from -10 to 10, in place of its earlier rating. A rating of 0 withdraws that. */
     @API(status = API.Status.EXPERIMENTAL)
     public record Cite(ClientId key, int rating) implements Command<Done> {
+        /** The highest rating. The lowest is its negative. */
         public static final int RATING_MAX = 10;
 
         /**
          * Checks the values.
          *
+         * @param key the rated key
+         * @param rating from -10 to 10
          * @throws IllegalArgumentException unless the rating is from -10 to 10
          */
         public Cite {
@@ -209,7 +247,12 @@ public final class CourtCommands {
     @API(status = API.Status.EXPERIMENTAL)
     public record ChildReported(ClientId child, long verdict, String offence, EvidenceClass evidenceClass) {}
 
-    /** The subject of the events for one key. */
+    /**
+     * The subject of the events for one key.
+     *
+     * @param key the key that the events concern
+     * @return the subject to pass to {@link Client#on}
+     */
     public static String subject(ClientId key) {
         return key.toHex();
     }

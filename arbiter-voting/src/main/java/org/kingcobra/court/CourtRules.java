@@ -62,6 +62,12 @@ public record CourtRules(
     /**
      * Checks the values.
      *
+     * @param authority the key that enrols arbiters and lifts sentences
+     * @param arbiters the initial roll
+     * @param bond the least deposit of a member, in the ledger's unit of value
+     * @param feePerSeat the fee for each arbiter on a panel, in the same unit
+     * @param responseTime the time for each step of a case
+     * @param assumptions the model of a panel's error
      * @throws IllegalArgumentException if there are more than {@link CourtLimits#ARBITERS} arbiters, an amount is not
      *     from 0 to 2^40, or the response time is not from a millisecond to 30 days
      */
@@ -99,27 +105,53 @@ public record CourtRules(
         return Comparators.max(NOTICE, TRADE_MAX.plus(maxCaseDuration(responseTime)));
     }
 
-    /** A bond of 100, a fee of 1 for each seat, an hour for each step, and {@link PanelAssumptions#DEFAULT}. */
+    /**
+     * A bond of 100, a fee of 1 for each seat, an hour for each step, and {@link PanelAssumptions#DEFAULT}.
+     *
+     * @param authority the key that enrols arbiters, or {@link ClientId#AUTHORITY} for the group's authority
+     * @param arbiters the initial roll, of at most 512 keys
+     * @return the default rules
+     */
     public static CourtRules defaults(ClientId authority, List<ClientId> arbiters) {
         return new CourtRules(authority, arbiters, 100, 1, Duration.ofHours(1), PanelAssumptions.DEFAULT);
     }
 
-    /** The same rules with another bond, from 0 to 2^40 in the ledger's unit of value. */
+    /**
+     * The same rules with another bond, from 0 to 2^40 in the ledger's unit of value.
+     *
+     * @param amount the least deposit of a member
+     * @return the new rules
+     */
     public CourtRules withBond(long amount) {
         return new CourtRules(authority, arbiters, amount, feePerSeat, responseTime, assumptions);
     }
 
-    /** The same rules with another fee for each seat, from 0 to 2^40 in the ledger's unit of value. */
+    /**
+     * The same rules with another fee for each seat, from 0 to 2^40 in the ledger's unit of value.
+     *
+     * @param amount the fee, of which a claimant pays five
+     * @return the new rules
+     */
     public CourtRules withFeePerSeat(long amount) {
         return new CourtRules(authority, arbiters, bond, amount, responseTime, assumptions);
     }
 
-    /** The same rules with another time for each step of a case, from a millisecond to 30 days. */
+    /**
+     * The same rules with another time for each step of a case, from a millisecond to 30 days.
+     *
+     * @param time the time after which a step counts as missed
+     * @return the new rules
+     */
     public CourtRules withResponseTime(Duration time) {
         return new CourtRules(authority, arbiters, bond, feePerSeat, time, assumptions);
     }
 
-    /** The same rules with another model of a panel's error. */
+    /**
+     * The same rules with another model of a panel's error.
+     *
+     * @param others the model, which also sizes appeals
+     * @return the new rules
+     */
     public CourtRules withAssumptions(PanelAssumptions others) {
         return new CourtRules(authority, arbiters, bond, feePerSeat, responseTime, others);
     }

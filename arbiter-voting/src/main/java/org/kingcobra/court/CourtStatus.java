@@ -51,6 +51,7 @@ public enum CourtStatus {
     SEAL_MISMATCH,
     /** No verdict has this number, or it is no longer kept. */
     VERDICT_UNKNOWN,
+    /** A member cannot rate its own key. */
     CITES_ITSELF,
     /** The member has made as many citations as it may. A rating of 0 withdraws one. */
     TOO_MANY_CITATIONS

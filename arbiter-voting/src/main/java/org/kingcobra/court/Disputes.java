@@ -17,12 +17,20 @@ import org.kingcobra.bft.service.ServiceMap;
  * answer, such as whether goods were spoiled.
  *
  * <pre>{@code
+ * record Shipment(ClientId shipper, ClientId carrier, EscrowId price) {}
+ * record Complain(long id, String report) implements Command<Long> {}
+ * enum Refusal { UNKNOWN_SHIPMENT, NOT_THE_SHIPPER }
+ *
+ * ServiceMap<Long, Shipment> shipments = service.map("shipments", Long.class, Shipment.class);
  * Disputes<Long> claims = Disputes.declare(service, "spoiled goods", Long.class, (id, verdict, call) -> {
- *     EscrowId price = shipments.remove(id).orElseThrow().escrow();
+ *     EscrowId price = shipments.remove(id).orElseThrow().price();
  *     call.call(verdict.isForClaimant() ? new Money.Refund(price) : new Money.Release(price));
  * });
- * service.command(Claim.class, (claim, call) ->
- *         claims.open(call, claim.id(), carrierOf(claim.id()), "Were the goods spoiled?", claim.report()));
+ * service.command(Complain.class, (claim, call) -> {
+ *     Shipment shipment = shipments.require(claim.id(), Refusal.UNKNOWN_SHIPMENT);
+ *     call.require(call.client().equals(shipment.shipper()), Refusal.NOT_THE_SHIPPER);
+ *     return claims.open(call, claim.id(), shipment.carrier(), "Were the goods spoiled?", claim.report());
+ * });
  * }</pre>
  *
  * <p>The accused concedes or contests, a panel of arbiters votes, and the loser may appeal. Each step has a deadline, so
@@ -30,6 +38,8 @@ import org.kingcobra.bft.service.ServiceMap;
  *
  * <p>The court does not know your records. Check that the client may dispute one before you call {@link #open}. See
  * docs/how-to/arbitrate.md.
+ *
+ * <p>This class is not thread-safe. Use it only in the service's handlers.
  *
  * @param <K> the type of the keys by which the service finds its disputed records
  */

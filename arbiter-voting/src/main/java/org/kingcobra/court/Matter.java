@@ -31,7 +31,11 @@ public record Matter(
     /** The claim that a seller let a proper request expire while it served others. */
     public static final String DENIAL = "denial";
 
-    /** The evidence of a service, or the body of a request, as UTF-8 text. Malformed bytes become U+FFFD. */
+    /**
+     * The evidence of a service, or the body of a request, as UTF-8 text. Malformed bytes become U+FFFD.
+     *
+     * @return the text of {@link #request}
+     */
     public String evidenceText() {
         return request.toStringUtf8();
     }

@@ -24,7 +24,9 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
 
     /** An arbiter's answer to a claim. */
     public enum Vote {
+        /** The claim is true. */
         UPHOLD,
+        /** The claim is false, or is not proven. */
         REJECT,
         /** The arbiter cannot judge this matter. The seat still counts against a majority. */
         ABSTAIN
@@ -37,7 +39,11 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
      * Draws the arbiters whose hashes with the seed are lowest (rendezvous hashing). Anybody can repeat the draw. An
      * arbiter who leaves the roll changes no other arbiter's hash, so leaving cannot steer the lot.
      *
+     * @param roll the eligible arbiters
+     * @param seats the most arbiters to select
+     * @param seed see {@link CourtCase#seed}
      * @param round 0 for the first panel, 1 for the appeal
+     * @return the selected arbiters, in the order of their hashes
      */
     public static List<ClientId> draw(List<ClientId> roll, int seats, Digest seed, int round) {
         return roll.stream()
@@ -55,7 +61,14 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
                 .toList();
     }
 
-    /** The commitment to a vote. It binds the arbiter, so a copied seal cannot be opened. The salt must be secret and fresh. */
+    /**
+     * The commitment to a vote. It binds the arbiter, so a copied seal cannot be opened. The salt must be secret and fresh.
+     *
+     * @param arbiter the key that votes
+     * @param vote its vote
+     * @param salt hides the vote until the arbiter reveals both
+     * @return the seal, which depends on the arguments alone
+     */
     public static Digest seal(ClientId arbiter, Vote vote, Digest salt) {
         return Digest.hasher()
                 .addSized(SEAL_DOMAIN)
@@ -65,24 +78,42 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
                 .digest();
     }
 
-    /** The number of arbiters on this panel. */
+    /**
+     * The number of arbiters on this panel.
+     *
+     * @return the number of ballots
+     */
     public int seats() {
         return ballots.size();
     }
 
-    /** The ballot of an arbiter, or empty if it has no seat on this panel. */
+    /**
+     * The ballot of an arbiter, or empty if it has no seat on this panel.
+     *
+     * @param arbiter any key
+     * @return its seal and vote so far
+     */
     public Optional<Ballot> ballot(ClientId arbiter) {
         return ballots.stream().filter(ballot -> ballot.arbiter.equals(arbiter)).findFirst();
     }
 
-    /** How many revealed votes are this one. */
+    /**
+     * How many revealed votes are this one.
+     *
+     * @param vote the vote to count
+     * @return from 0 to the number of seats
+     */
     public int count(Vote vote) {
         return (int) ballots.stream()
                 .filter(ballot -> ballot.vote.equals(Optional.of(vote)))
                 .count();
     }
 
-    /** The result of the revealed votes. Either side needs a majority of the seats. */
+    /**
+     * The result of the revealed votes. Either side needs a majority of the seats.
+     *
+     * @return upheld, rejected or undecided
+     */
     public Verdict.Outcome outcome() {
         if (2 * count(Vote.UPHOLD) > seats()) {
             return Verdict.Outcome.UPHELD;

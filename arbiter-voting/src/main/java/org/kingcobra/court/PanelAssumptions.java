@@ -31,6 +31,8 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     /**
      * Checks the values.
      *
+     * @param corruptPermille the corrupt share of the arbiters, in thousandths
+     * @param honestErrorPermille the wrong share of honest votes, in thousandths
      * @throws IllegalArgumentException unless both shares are from 0 to 499
      */
     public PanelAssumptions {
@@ -48,6 +50,9 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
      * The exact probability that a majority of the seats votes wrongly. The corrupt seats are hypergeometric, and the
      * wrong honest votes are binomial.
      *
+     * @param rollSize the number of eligible arbiters
+     * @param seats the size of the panel
+     * @return a probability from 0 to 1
      * @throws IllegalArgumentException unless the seats are from 0 to the size of the roll
      */
     @API(status = API.Status.EXPERIMENTAL)
@@ -80,7 +85,12 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
         return sum;
     }
 
-    /** The least odd number of seats with an error of at most 0.1 %. It is the whole roll if none up to 151 will do. */
+    /**
+     * The least odd number of seats with an error of at most 0.1 %. It is the whole roll if none up to 151 will do.
+     *
+     * @param rollSize the number of eligible arbiters
+     * @return the size of an appeal panel
+     */
     public int appealSeats(int rollSize) {
         for (int seats = 1; seats <= Math.min(rollSize, APPEAL_SEATS_MAX); seats += 2) {
             if (error(rollSize, seats).compareTo(APPEAL_ERROR_MAX) <= 0) {

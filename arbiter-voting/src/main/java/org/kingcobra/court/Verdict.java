@@ -119,7 +119,11 @@ public record Verdict(
         /** Neither side has a majority of the seats. The claim fails, the fees go back, and nothing is observed. */
         UNDECIDED;
 
-        /** Whether the claimant has won. */
+        /**
+         * Whether the claimant has won.
+         *
+         * @return {@code true} if the claim is conceded, is upheld, or stands unjudged
+         */
         public boolean isForClaimant() {
             return this == CONCEDED || this == UNJUDGED || this == UPHELD;
         }
@@ -134,7 +138,11 @@ public record Verdict(
         }
     }
 
-    /** The strength of the evidence, which follows from the {@link #ground}. */
+    /**
+     * The strength of the evidence, which follows from the {@link #ground}.
+     *
+     * @return proof, statistical evidence, or testimony for a case
+     */
     public EvidenceClass evidenceClass() {
         if (ground instanceof Proof) {
             return EvidenceClass.PROOF;
@@ -145,6 +153,8 @@ public record Verdict(
     /**
      * Whether the verdict suspends the accused by itself. A decision does not. An alarm on votes, seats, claims, poor goods or
      * denial only names a member, because others can bring it about.
+     *
+     * @return {@code true} for a proof, and for any other alarm
      */
     public boolean suspends() {
         return ground instanceof Proof
@@ -157,17 +167,29 @@ public record Verdict(
         return List.of(WRONG_VOTES, IDLE_SEATS, FALSE_CLAIMS).contains(offence);
     }
 
-    /** The outcome of a case; empty for a proof or an alarm. */
+    /**
+     * The outcome of a case; empty for a proof or an alarm.
+     *
+     * @return how the case has ended
+     */
     public Optional<Outcome> outcome() {
         return ground instanceof Decision decision ? Optional.of(decision.outcome) : Optional.empty();
     }
 
-    /** Whether this verdict ends a case that the claimant has won. It is false for an undecided case, a proof or an alarm. */
+    /**
+     * Whether this verdict ends a case that the claimant has won. It is false for an undecided case, a proof or an alarm.
+     *
+     * @return {@code true} if the claim is conceded, is upheld, or stands unjudged
+     */
     public boolean isForClaimant() {
         return outcome().filter(Outcome::isForClaimant).isPresent();
     }
 
-    /** The evidence and its error, in plain sentences. A release may reword them, so a service must not store them. */
+    /**
+     * The evidence and its error, in plain sentences. A release may reword them, so a service must not store them.
+     *
+     * @return English text that may quote untrusted clients
+     */
     public String explanation() {
         if (ground instanceof Proof proof) {
             return "Proof of " + offence + ": " + Statuses.render(proof.subject) + ". "

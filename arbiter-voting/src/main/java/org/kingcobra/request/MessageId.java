@@ -20,7 +20,9 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public record MessageId(int node, long bootEpochMillis, long counter) implements Comparable<MessageId> {
+    /** The latest start time, which fills 48 bits. */
     public static final long BOOT_EPOCH_MILLIS_MAX = (1L << 48) - 1;
+    /** The highest counter, which fills 42 bits. */
     public static final long COUNTER_MAX = (1L << 42) - 1;
 
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{8})-([0-9a-f]{12})-([0-9a-f]{11})");
@@ -34,6 +36,9 @@ public record MessageId(int node, long bootEpochMillis, long counter) implements
     /**
      * Checks the values.
      *
+     * @param node any number that identifies the sender
+     * @param bootEpochMillis when the node booted, in milliseconds since 1970
+     * @param counter from 1
      * @throws IllegalArgumentException unless the boot epoch fits into 48 bits, and the counter is from 1 to 2^42 - 1
      */
     public MessageId {
@@ -53,7 +58,12 @@ public record MessageId(int node, long bootEpochMillis, long counter) implements
         return bootEpochMillis == BOOT_EPOCH_MILLIS_MAX;
     }
 
-    /** Parses the form of {@link #toString()}, or returns empty for any other text. */
+    /**
+     * Parses the form of {@link #toString()}, or returns empty for any other text.
+     *
+     * @param text three hexadecimal numbers, separated by hyphens
+     * @return the id, if the text is one
+     */
     public static Optional<MessageId> parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
@@ -67,14 +77,23 @@ public record MessageId(int node, long bootEpochMillis, long counter) implements
                 Integer.parseUnsignedInt(parts.group(1), 16), Long.parseLong(parts.group(2), 16), counter));
     }
 
-    /** The same id in the shape of a UUID version 7 (RFC 9562, 5.7); distinct ids give distinct UUIDs in the same order. */
+    /**
+     * The same id in the shape of a UUID version 7 (RFC 9562, 5.7); distinct ids give distinct UUIDs in the same order.
+     *
+     * @return the UUID
+     */
     public UUID toUuid() {
         long high = (bootEpochMillis << 16) | VERSION_7 | (counter >>> LOW_COUNTER_BITS);
         long low = VARIANT_RFC_9562 | ((counter & LOW_COUNTER_MASK) << Integer.SIZE) | Integer.toUnsignedLong(node);
         return new UUID(high, low);
     }
 
-    /** The id whose {@link #toUuid()} this is, if there is one. */
+    /**
+     * The id whose {@link #toUuid()} this is, if there is one.
+     *
+     * @param uuid any UUID
+     * @return the id, or empty for a UUID of another shape
+     */
     public static Optional<MessageId> fromUuid(UUID uuid) {
         long high = uuid.getMostSignificantBits();
         long low = uuid.getLeastSignificantBits();

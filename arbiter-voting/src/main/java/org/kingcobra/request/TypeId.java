@@ -14,6 +14,7 @@ public record TypeId(int number) implements Comparable<TypeId> {
     /**
      * Checks the values.
      *
+     * @param number from 1
      * @throws IllegalArgumentException if the number is below 1
      */
     public TypeId {

@@ -280,7 +280,7 @@ final class CourtFixture {
 
     /** The court's account holds exactly its liabilities, the ledger's books are right, and the state restores. */
     void assertSound() {
-        assertEquals(harness.service(Court.class).liabilities(), ledger().balance(Money.account(Court.TAG)));
+        assertEquals(harness.service(CourtService.class).liabilities(), ledger().balance(Money.account(Court.TAG)));
         assertEquals(List.of(), ledger().audit());
         var unused = harness.restoredCopy();
     }

@@ -332,7 +332,7 @@ class TradeProperties {
                                                 .orElse(terms.typeTerms().isDisputable() ? 200 : 0),
                         "the signed warranty");
             });
-            Court court = group.harness.service(Court.class);
+            CourtService court = group.harness.service(CourtService.class);
             for (ClientId key : Iterables.concat(actors.keySet(), List.of(ann.id(), bob.id()))) {
                 MemberRecord record = court.record(key);
                 assertEquals(model.wealth(key), ledger.stake(key) + record.bond(), "coins and bond");

@@ -27,8 +27,11 @@ import org.slf4j.LoggerFactory;
  * at any time. Its salts come from its key, and it finds its own vote again by its seal.
  *
  * <pre>{@code
- * Client.Subscription running = new Arbiter(client, identity, matter -> Vote.REJECT).start();
+ * Judge judge = matter -> matter.evidenceText().contains("spoiled") ? Panel.Vote.UPHOLD : Panel.Vote.REJECT;
+ * Client.Subscription running = new Arbiter(client, identity, judge).start();
  * }</pre>
+ *
+ * <p>This class is thread-safe.
  */
 @API(status = API.Status.STABLE)
 public final class Arbiter {
@@ -42,7 +45,9 @@ public final class Arbiter {
     /**
      * Creates an arbiter that is not running yet.
      *
+     * @param client a client whose key is on the roll
      * @param identity the client's own identity
+     * @param judge decides each matter
      * @throws IllegalArgumentException if the identity is not the client's
      */
     public Arbiter(Client client, Identity identity, Judge judge) {
@@ -57,7 +62,11 @@ public final class Arbiter {
         turns = new Turns(client, this::move);
     }
 
-    /** Votes in the background until the subscription is closed. It also attends now, and every hour. */
+    /**
+     * Votes in the background until the subscription is closed. It also attends now, and every hour.
+     *
+     * @return the subscription, whose closing stops the program
+     */
     public Client.Subscription start() {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
         new Poller(CompletableFuture.delayedExecutor(1, TimeUnit.HOURS))
@@ -79,7 +88,9 @@ public final class Arbiter {
     }
 
     /**
-     * An alternative to {@link #start} without a timer: takes each turn that is due now, and answers with their number.
+     * Takes each turn that is due now. It is an alternative to {@link #start} that needs no timer.
+     *
+     * @return the number of steps that the court has accepted
      */
     public CompletableFuture<Integer> step() {
         return turns.step();
@@ -87,7 +98,12 @@ public final class Arbiter {
 
     private Optional<Command<Done>> move(CourtCase open) {
         int round = open.panels().size() - 1;
-        Digest salt = Digest.hasher().add(secret).add(open.seed()).add(round).digest();
+        Digest salt = Digest.hasher()
+                .add(secret)
+                .add(open.seed())
+                .add(open.endsBy().toEpochMilli())
+                .add(round)
+                .digest();
         return switch (open.phase()) {
             case SEAL ->
                 Optional.of(

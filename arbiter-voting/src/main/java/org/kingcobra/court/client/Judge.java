@@ -8,10 +8,17 @@ import org.kingcobra.court.Panel.Vote;
  * An arbiter's judgement. It runs outside the replicas, so it may be slow, ask a person, or use anything else. An
  * {@link Arbiter} calls it for one matter at a time. If it throws, the arbiter asks again until the deadline.
  * {@code RequestSchema.judge} makes one from a function of the order and the goods.
+ *
+ * <p>A judge need not be thread-safe, unless several arbiters share it.
  */
 @FunctionalInterface
 @API(status = API.Status.STABLE)
 public interface Judge {
-    /** Upholds the claim against the accused, rejects it, or abstains from a matter that this judge does not know. */
+    /**
+     * Upholds the claim against the accused, rejects it, or abstains from a matter that this judge does not know.
+     *
+     * @param matter the claim and its evidence, which are untrusted input
+     * @return the vote, which stays sealed until the panel has voted
+     */
     Vote judge(Matter matter);
 }

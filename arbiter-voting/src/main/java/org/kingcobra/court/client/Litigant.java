@@ -37,8 +37,12 @@ import org.kingcobra.request.internal.Poller;
  * {@link Appeal} itself.
  *
  * <pre>{@code
- * Verdict verdict = new Litigant(client, identity).disputeUntilVerdict(purchase.request().id()).join().orThrow();
+ * public Verdict defend(long caseNumber) {
+ *     return new Litigant(client, identity).untilVerdict(caseNumber).join().orThrow();
+ * }
  * }</pre>
+ *
+ * <p>This class is thread-safe.
  */
 @API(status = API.Status.STABLE)
 public final class Litigant {
@@ -52,12 +56,22 @@ public final class Litigant {
         /** Never concedes, and always appeals. */
         Policy DEFAULT = new Policy() {};
 
-        /** Whether the accused gives in without a panel. A seller loses the warranty as it would before one. */
+        /**
+         * Whether the accused gives in without a panel. A seller loses the warranty as it would before one.
+         *
+         * @param open the case that waits for an answer
+         * @return {@code true} to concede, or {@code false} to contest
+         */
         default boolean concedes(CourtCase open) {
             return false;
         }
 
-        /** Whether a loser pays for a larger panel. A seller is also asked before the first, in case it is down afterwards. */
+        /**
+         * Whether a loser pays for a larger panel. A seller is also asked before the first, in case it is down afterwards.
+         *
+         * @param open the case
+         * @return {@code true} to appeal, or {@code false} to accept the verdict
+         */
         default boolean appeals(CourtCase open) {
             return true;
         }
@@ -66,6 +80,7 @@ public final class Litigant {
     /**
      * Creates a litigant with {@link Policy#DEFAULT}.
      *
+     * @param client the party's client
      * @param identity the client's own identity, from which the nonces are derived
      * @throws IllegalArgumentException if the identity is not the client's
      */
@@ -76,6 +91,9 @@ public final class Litigant {
     /**
      * As {@link #Litigant(Client, Identity)}, with another policy.
      *
+     * @param client the party's client
+     * @param identity the client's own identity, from which the nonces are derived
+     * @param policy decides whether to concede and to appeal
      * @throws IllegalArgumentException if the identity is not the client's
      */
     public Litigant(Client client, Identity identity, Policy policy) {
@@ -97,6 +115,12 @@ public final class Litigant {
     /**
      * Defends the client as a seller of one type, until the subscription is closed. Its nonces last as long as this
      * process, so after a restart all arbiters may vote in place of a random panel.
+     *
+     * @param client the seller's client
+     * @param type the type that it sells
+     * @param policy decides whether to concede and to appeal
+     * @param pollTimer runs each poll after a delay
+     * @return the subscription, whose closing stops the program
      */
     @API(status = API.Status.INTERNAL)
     public static Client.Subscription defend(Client client, TypeId type, Policy policy, Executor pollTimer) {
@@ -105,13 +129,19 @@ public final class Litigant {
         return new Litigant(client, new Digest(Identities.nonce()), policy, isOwn).turns.start(new Poller(pollTimer));
     }
 
-    /** Takes the client's turns in the background, until the subscription is closed. */
+    /**
+     * Takes the client's turns in the background, until the subscription is closed.
+     *
+     * @return the subscription, whose closing stops the program
+     */
     public Client.Subscription start() {
         return turns.start(new Poller());
     }
 
     /**
-     * An alternative to {@link #start} without a timer: takes each turn that is due now, and answers with their number.
+     * Takes each turn that is due now. It is an alternative to {@link #start} that needs no timer.
+     *
+     * @return the number of steps that the court has accepted
      */
     public CompletableFuture<Integer> step() {
         return turns.step();
@@ -120,12 +150,20 @@ public final class Litigant {
     /**
      * Opens a case, pays the fee, and answers with the case's number. A litigant of this identity must then run, or the
      * buyer loses. It claims poor goods after a reply, and denial after an expiry.
+     *
+     * @param request the request whose dispute window is open
+     * @return the number of the case, or a refusal
      */
     public CompletableFuture<Answer<Long>> dispute(RequestId request) {
         return client.submit(new Dispute(request, CourtCase.commitment(buyerNonce(request))));
     }
 
-    /** Contests a dispute as its accused. With more than five arbiters, the parties then {@link #proceed} to a random panel. */
+    /**
+     * Contests a dispute as its accused. With more than five arbiters, the parties then {@link #proceed} to a random panel.
+     *
+     * @param caseNumber the number of the case
+     * @return the answer, or a refusal with a {@code CourtStatus}
+     */
     public CompletableFuture<Answer<Done>> contest(long caseNumber) {
         return submit(caseNumber, this::contestCommand);
     }
@@ -133,6 +171,9 @@ public final class Litigant {
     /**
      * Sends this party's nonce for the random panel, when the case waits for it. The claimant's turn comes first. It refuses
      * with {@code WRONG_PHASE} or {@code NOT_YOUR_TURN} at other times.
+     *
+     * @param caseNumber the number of the case
+     * @return the answer, or a refusal with a {@code CourtStatus}
      */
     public CompletableFuture<Answer<Done>> proceed(long caseNumber) {
         return submit(caseNumber, this::nonceCommand);
@@ -146,13 +187,23 @@ public final class Litigant {
                                 Answer.refused(found.status(), found.explanation()))));
     }
 
-    /** The command that {@link #contest} sends. */
+    /**
+     * The command that {@link #contest} sends.
+     *
+     * @param open the case that waits for an answer
+     * @return a contest that commits to the nonce of this identity
+     */
     public Contest contestCommand(CourtCase open) {
         return new Contest(
                 open.number(), CourtCase.commitment(nonce(open)), open.request().isPresent() && policy.appeals(open));
     }
 
-    /** As {@link #dispute}, and takes the client's turns until the case has a verdict. That can take several response times. */
+    /**
+     * As {@link #dispute}, and takes the client's turns until the case has a verdict. That can take several response times.
+     *
+     * @param request the request whose dispute window is open
+     * @return the verdict, or the refusal of the dispute
+     */
     public CompletableFuture<Answer<Verdict>> disputeUntilVerdict(RequestId request) {
         return dispute(request)
                 .thenCompose(opened -> opened.value()
@@ -161,7 +212,12 @@ public final class Litigant {
                                 Answer.refused(opened.status(), opened.explanation()))));
     }
 
-    /** Takes the client's turns until a case has a verdict. It refuses if the case is neither open nor decided. */
+    /**
+     * Takes the client's turns until a case has a verdict. It refuses if the case is neither open nor decided.
+     *
+     * @param caseNumber the number of the case
+     * @return the final verdict
+     */
     public CompletableFuture<Answer<Verdict>> untilVerdict(long caseNumber) {
         CompletableFuture<Answer<Verdict>> end = new CompletableFuture<>();
         Client.Subscription verdicts = client.on(Verdict.class, verdict -> {

@@ -99,6 +99,7 @@ class ConsoleSiteTest {
     void eachLinkLeadsToAPageAndNoTextOfAClientActs() {
         town.openMarket();
         town.offer("mallory");
+        town.enrol("arbiter", true);
         town.cheat("mallory", "alice");
         town.pay("mallory", "alice", 30, ConsoleTown.HOSTILE);
         town.openChannel("mallory", "..", "'><img>\u202e", MINUTE);

@@ -28,6 +28,7 @@ import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.CourtService;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.Verdict;
@@ -324,15 +325,15 @@ final class TrialMarket {
             profitMax -= trade.price() + trade.price() * OrderTerms.DEFAULT_WARRANTY_PERCENT / 100;
         }
         if (roll.stream().anyMatch(key -> player(key).isAttacker)) {
-            profitMax += group.service(Court.class).disputeFee();
+            profitMax += group.service(CourtService.class).disputeFee();
         }
 
+        var unusedRoll = enrol("arbiter", CourtRules.SEATS - roll.size(), FAIR);
         hear(deal.buyer.litigant.dispute(deal.request).join().orThrow());
     }
 
     /** Lets the programs take their turns, and time pass, until a case has its verdict. */
     void hear(long number) {
-        var unusedRoll = enrol("arbiter", CourtRules.SEATS - roll.size(), FAIR);
         for (Optional<CourtCase> open = openCase(number); open.isPresent(); open = openCase(number)) {
             if (open.get().awaited().stream()
                             .mapToInt(key -> player(key).program.get().join())

@@ -340,7 +340,7 @@ final class ServiceBugs {
                 bug(
                         "victim-convicted",
                         "the proof of a double spend convicts the receiver of the slip",
-                        new Edit(COURT + "Court", "attempt.spender(),", "attempt.receiver(),")));
+                        new Edit(COURT + "CourtService", "attempt.spender(),", "attempt.receiver(),")));
     }
 
     private static Edit in(String type, String shipped, String planted) {

@@ -127,6 +127,7 @@ class ServiceMetersTest {
         town.openMarket();
         town.join("mallory", "alice");
         town.offer("mallory");
+        town.enrol("arbiter", true);
         town.cheatUntilAlarmed("mallory");
         String who = ",bonded," + ConsoleTown.key("mallory").abbreviated() + " 1.0";
         String alarm = "statistics,alarmed_member,poor goods" + who;

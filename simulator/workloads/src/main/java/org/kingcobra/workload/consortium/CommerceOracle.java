@@ -32,6 +32,7 @@ import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.CourtCommands.TurnDue;
+import org.kingcobra.court.CourtService;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.mac.Ledger;
@@ -314,7 +315,7 @@ final class CommerceOracle {
 
     private void compareMoney(BatchExecutor state) {
         Ledger ledger = state.service(Ledger.class);
-        Court court = state.service(Court.class);
+        CourtService court = state.service(CourtService.class);
         boolean isIdle = !hasOverdueWork(state);
         for (ClientId key : purses.parties.keySet()) {
             expect(

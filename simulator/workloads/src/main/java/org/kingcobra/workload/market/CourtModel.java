@@ -37,6 +37,7 @@ import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.CourtService;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Panel;
@@ -296,7 +297,7 @@ final class CourtModel {
 
     /** Compares a replica's court with the model. Both have seen the same batches. */
     void compare(BatchExecutor executor) {
-        Court court = executor.service(Court.class);
+        CourtService court = executor.service(CourtService.class);
         long held = executor.service(Ledger.class).balance(Money.account(Court.TAG));
         if (held != court.liabilities()) {
             broken("the court's account holds " + held + ", and the court owes " + court.liabilities());

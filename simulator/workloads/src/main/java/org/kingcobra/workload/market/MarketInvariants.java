@@ -19,8 +19,8 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCommands.TradeSettled;
+import org.kingcobra.court.CourtService;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionService;
@@ -148,7 +148,7 @@ final class MarketInvariants implements Check {
                 + known.model().court().escrowedForClaims();
         Range<Long> ofTrades = known.model()
                 .routing()
-                .escrowed(known.model().nowMicros(), event.executor().service(Court.class));
+                .escrowed(known.model().nowMicros(), event.executor().service(CourtService.class));
         long escrowed = ledger.supply().escrowed();
         if (!ofTrades.contains(escrowed - promised)) {
             add(

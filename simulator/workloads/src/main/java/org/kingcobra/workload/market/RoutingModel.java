@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtService;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.request.OrderTerms;
 import org.kingcobra.request.PurchaseOrder;
@@ -78,7 +78,7 @@ final class RoutingModel {
      * The prices, fees and warranties in escrow. The ledger refunds those of a case that has outlasted its deadline. The
      * model does not know the bond's part of such a warranty, so it then gives a range.
      */
-    Range<Long> escrowed(long nowMicros, Court court) {
+    Range<Long> escrowed(long nowMicros, CourtService court) {
         long sum = 0;
         long unsure = 0;
         Set<ClientId> sellers = new TreeSet<>();
