@@ -20,6 +20,8 @@ import org.kingcobra.request.RequestId;
  * The commands, queries and events of the {@link Court}. Send the requests with {@link Client#call}; a refusal carries
  * a {@link CourtStatus}. The classes in {@code org.kingcobra.court.client} automate the steps of a case for arbiters
  * and parties.
+ *
+ * <p>The records are immutable and thread-safe.
  */
 @API(status = API.Status.STABLE)
 public final class CourtCommands {
