@@ -281,7 +281,7 @@ groups:
         expr: job_subject:kingcobra_service_warnings:max{kind="alarmed_sensor"}
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
-          summary: "Statistics: the sensor {{ $labels.subject }} gives false readings, and no longer counts. Repair or replace it."
+          summary: "Statistics: the sensor {{ $labels.subject }} disagrees with the others. Repair it, or let the channel's owner exclude it."
       - alert: KingCobraSensorSilent
         expr: job_subject:kingcobra_service_warnings:max{kind="silent_sensor"}
         for: 2m
@@ -294,6 +294,12 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "The readings of the sensor {{ $labels.subject }} are consistently too high or too low. Check its calibration."
+      - alert: KingCobraDetectionOff
+        expr: job_subject:kingcobra_service_warnings:max{kind="detection_off"}
+        for: 2m
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
+        annotations:
+          summary: "Too few sensors report in the channel {{ $labels.subject }}, so false readings raise no alarm. Restore or add sensors."
       - alert: KingCobraStaleChannel
         expr: job_subject:kingcobra_service_warnings:max{kind="stale_channel"}
         for: 2m

@@ -92,6 +92,11 @@ public interface Context {
         return OptionalInt.empty();
     }
 
+    /** The name of the {@link #caller}. */
+    default Optional<String> callerName() {
+        return Optional.empty();
+    }
+
     /** The party that holds a key, or has permitted it. It is empty for any other key, and in a group of one owner. */
     default Optional<String> partyOf(ClientId key) {
         return Optional.empty();
@@ -136,6 +141,9 @@ public interface Context {
 
     /** Passes an event to the listeners of all typed services, before the command ends. */
     default void broadcast(Object event) {}
+
+    /** As {@link #broadcast}, but only to the listeners of the service with this name. */
+    default void deliver(String service, Object event) {}
 
     /**
      * For {@link Service#onTime}: runs one atomic step, with the work that one client may ask of a batch. An exception,

@@ -1,5 +1,7 @@
 package org.kingcobra.fusion;
 
+import org.apiguardian.api.API;
+
 /**
  * Detects a sensor that consistently reads higher or lower than the others, with a two-sided CUSUM test (Page, 1954).
  *
@@ -9,6 +11,7 @@ package org.kingcobra.fusion;
  * <p>Drift is a maintenance hint, and is never punished. A correct interval need not be centered on the true value: a
  * thermometer next to a window may always read low. See {@code docs/explanation/fusion.md}, section 8.
  */
+@API(status = API.Status.INTERNAL)
 public record DriftCusum(long aboveMicros, long belowMicros) {
     /** k = 0.35 half-widths: half of the smallest bias worth finding. */
     public static final long ALLOWANCE_MICROS = 350_000;

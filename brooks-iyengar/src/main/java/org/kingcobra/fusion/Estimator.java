@@ -1,5 +1,7 @@
 package org.kingcobra.fusion;
 
+import org.apiguardian.api.API;
+
 /**
  * Selects how fusion reduces the sensors' intervals to a single value, the point estimate.
  *
@@ -7,6 +9,7 @@ package org.kingcobra.fusion;
  * error that a correct sensor is allowed. {@link #errorMax} returns the worst-case error of each estimator. A sensor is
  * never accused because of its distance from an estimate ({@code docs/explanation/fusion.md}, section 4.4).
  */
+@API(status = API.Status.STABLE)
 public enum Estimator {
     /**
      * The published estimator: the midpoints of the regions, weighted by overlap. It ignores their length, so a faulty
@@ -29,6 +32,7 @@ public enum Estimator {
      * How far the exact estimate can be from the true value while at most tau sensors are faulty or missing, in
      * half-widths of the widest honest reading. The bound is proven and tight (docs/explanation/fusion.md, section 4.4).
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public Fraction errorMax(FusionParameters parameters) {
         long tau = parameters.tau();
         long needed = parameters.needed();

@@ -1,11 +1,13 @@
 package org.kingcobra.fusion;
 
 import java.util.List;
+import org.apiguardian.api.API;
 
 /**
  * The result of fusing one round of sensor reports. Each result has exactly one {@link Outcome}: the first, in
  * declaration order, whose condition is met.
  */
+@API(status = API.Status.STABLE)
 public sealed interface FusionResult {
     /** The name of each kind of result, in the order in which they are tested (docs/explanation/fusion.md, section 7). */
     enum Outcome {

@@ -1,5 +1,7 @@
 package org.kingcobra.fusion;
 
+import org.apiguardian.api.API;
+
 /**
  * A closed interval {@code [lo, hi]} of fixed-point values, such as a sensor's measurement with its uncertainty. The
  * unit is typically a millionth of the physical unit.
@@ -7,6 +9,7 @@ package org.kingcobra.fusion;
  * <p>The magnitude of each endpoint is at most {@link #LIMIT}, so adding or subtracting two endpoints cannot overflow a
  * {@code long}.
  */
+@API(status = API.Status.STABLE)
 public record Interval(long lo, long hi) implements Comparable<Interval> {
     /** The largest magnitude of an end: a value and a half-width of 10^12 each, in units of 10^-6. */
     public static final long LIMIT = 2_000_000_000_000_000_000L;

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
@@ -21,15 +22,56 @@ import org.kingcobra.fusion.service.FusionState.SensorKey;
  * @param digest the digest of the configuration
  * @param byKey the indexes of the sensors, in the order of their keys
  * @param byName the indexes of the sensors, in the order of their names
+ * @param excluded the ascending indexes of the sensors that the owner has excluded
  */
-record Channel(FusionConfig config, Digest digest, List<Integer> byKey, List<Integer> byName) {
+record Channel(FusionConfig config, Digest digest, List<Integer> byKey, List<Integer> byName, List<Integer> excluded) {
     static Channel of(FusionConfig config) {
         List<Sensor> sensors = config.rules().sensors();
         return new Channel(
                 config,
                 config.digest(),
                 order(sensors.stream().map(Sensor::id).toList()),
-                order(Lists.transform(sensors, Sensor::name)));
+                order(Lists.transform(sensors, Sensor::name)),
+                List.of());
+    }
+
+    Channel withExcluded(int sensor, boolean isExcluded) {
+        return excluding(index -> index == sensor ? isExcluded : isExcluded(index));
+    }
+
+    /** A sensor stays excluded under new rules, unless it has got another key. */
+    Channel withExclusionsOf(Channel old) {
+        return old.excluded.isEmpty()
+                ? this
+                : excluding(
+                        index -> old.indexOf(config.sensor(index).id()).stream().anyMatch(old::isExcluded));
+    }
+
+    private Channel excluding(IntPredicate isExcluded) {
+        return new Channel(
+                config,
+                digest,
+                byKey,
+                byName,
+                IntStream.range(0, sensorCount()).filter(isExcluded).boxed().toList());
+    }
+
+    boolean isExcluded(int sensor) {
+        return Collections.binarySearch(excluded, sensor) >= 0;
+    }
+
+    int includedCount() {
+        return sensorCount() - excluded.size();
+    }
+
+    /** How many of the included sensors may be faulty. Exclusions lower it where the correct ones would lose their majority. */
+    int tau() {
+        return Math.min(rules().tau(), (includedCount() - 1) / 2);
+    }
+
+    /** Whether so many readings are too few to outvote a false one, in a channel that was meant to tolerate one. */
+    boolean isDetectionOff(int readings) {
+        return rules().tau() > 0 && readings <= 2 * Math.max(1, tau());
     }
 
     private static <T extends Comparable<T>> List<Integer> order(List<T> values) {

@@ -2,6 +2,7 @@ package org.kingcobra.fusion.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Rational;
@@ -21,6 +22,7 @@ import org.kingcobra.bft.model.Rational;
  * @param score in sixteenths of a bit, from 0 to {@link Cusum#scoreMax()}
  * @param isAlarmed whether the score has reached {@link Cusum#alarmScore()} and has not been 0 since
  */
+@API(status = API.Status.INTERNAL)
 public record ContractScore(int score, boolean isAlarmed) {
     /** Tests a rate of 0.27 %, which is three sigma, against one of 10 %. A miss adds 83, another round -3, and 320 is an alarm. */
     public static final Cusum TEST = Cusum.of(Rational.of(27, 10_000), Rational.of(1, 10), 20);

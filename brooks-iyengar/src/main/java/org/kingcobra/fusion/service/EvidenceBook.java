@@ -3,6 +3,7 @@ package org.kingcobra.fusion.service;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
@@ -24,6 +25,13 @@ final class EvidenceBook {
 
     SensorRecord record(SensorKey sensor) {
         return records.getOrDefault(sensor, SensorRecord.NEW);
+    }
+
+    /** The record of each sensor of a channel, in the order of the sensors. */
+    List<SensorRecord> records(Channel channel) {
+        return IntStream.range(0, channel.sensorCount())
+                .mapToObj(sensor -> record(channel.key(sensor)))
+                .toList();
     }
 
     void setRecord(SensorKey sensor, SensorRecord record) {

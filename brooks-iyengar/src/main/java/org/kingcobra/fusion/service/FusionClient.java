@@ -14,8 +14,7 @@ import org.kingcobra.fusion.service.FusionRequests.GetReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /**
- * Client-side helpers for the fusion service. They sign a sensor's readings for direct delivery to a receiver, and
- * report channels that have been removed. For all other operations, send the {@link FusionRequests} with
+ * Client-side helpers for the fusion service. They sign a sensor's readings for direct delivery to a receiver. For all other operations, send the {@link FusionRequests} with
  * {@link Client#call}.
  */
 public final class FusionClient {

@@ -3,6 +3,8 @@ package org.kingcobra.fusion.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
+import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -14,8 +16,13 @@ import org.kingcobra.fusion.service.ChannelRules.Sensor;
  * <p>Sensors include its {@link #digest()} in the readings that they sign. A reading is therefore never evaluated under
  * settings that were changed after it was signed.
  *
- * @param epoch unique among all configurations of all channels of the group, ascending from {@link #FIRST_EPOCH}
+ * @param channel the full name, which clients use. For a service's channel it is {@code SERVICE/NAME}
+ * @param owner the client that created the channel, or an id without a private key that stands for the {@link #service()}
+ * @param epoch unique in the group to each creation and reconfiguration, ascending from {@link #FIRST_EPOCH}. A new half-width
+ *     changes only the digest
+ * @param rules the owner's settings
  */
+@API(status = API.Status.STABLE)
 public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRules rules) {
     public static final long FIRST_EPOCH = 1;
 
@@ -27,13 +34,14 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
      * @throws IllegalArgumentException if the channel's name is illegal, or the epoch is below {@link #FIRST_EPOCH}
      */
     public FusionConfig {
-        LegalNames.check(channel);
+        ChannelNames.checkFull(channel);
         checkArgument(epoch >= FIRST_EPOCH, "expected an epoch from %s, got %s", FIRST_EPOCH, epoch);
     }
 
     /**
      * The configuration that the group's first {@code CreateChannel} command gives. Later commands get later epochs.
      */
+    @API(status = API.Status.INTERNAL)
     public static FusionConfig first(String channel, ClientId owner, ChannelRules rules) {
         return new FusionConfig(channel, owner, FIRST_EPOCH, rules);
     }
@@ -44,6 +52,11 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
                 .addSized(DOMAIN)
                 .add(RecordCodec.of(FusionConfig.class).encode(this))
                 .digest();
+    }
+
+    /** The service that owns the channel, or empty if a client does. */
+    public Optional<String> service() {
+        return ChannelNames.serviceOf(channel);
     }
 
     /** The sensor with this index, from 0. */

@@ -1,19 +1,10 @@
 package org.kingcobra.fusion.service;
 
 import java.time.Duration;
-import org.kingcobra.bft.state.Leases;
 
 /** The limits of the service's state, and the costs of its commands. docs/reference/limits-and-costs.md gives the totals. */
 final class FusionLimits {
     private FusionLimits() {}
-
-    private static final long DAY_MICROS = 86_400_000_000L;
-
-    /**
-     * At most 256 channels, and 32 for each owner. A channel never expires. In a full table, an owner with as much at
-     * stake may displace one after 30 days without use.
-     */
-    static final Leases.Terms CHANNEL_LEASES = new Leases.Terms(256, 32, Long.MAX_VALUE, 30 * DAY_MICROS);
 
     static final int SENSORS_PER_CHANNEL_MAX = 1_024;
     static final int NAME_LENGTH_MAX = 64;
@@ -24,7 +15,7 @@ final class FusionLimits {
 
     static final long ROUND_MAX = 1L << 62;
 
-    /** The longest period, and the longest grace. A round must end before its channel counts as unused. */
+    /** The longest period, and the longest grace. */
     static final Duration SPAN_MAX = Duration.ofDays(7);
 
     /** A round takes readings this long before it begins, because agreed time may lag so far behind a correct clock. */
@@ -34,6 +25,12 @@ final class FusionLimits {
     static final int STORED_READINGS_PER_CHANNEL = 32_768;
 
     static final int KEPT_RESULTS_MAX = 2_048;
+
+    /** The readings in kept results that all channels share equally, so that history does not fill the storage. */
+    static final int SHARED_STORED_READINGS = 1 << 19;
+
+    /** A channel keeps so many results, however many channels there are. */
+    static final int KEPT_RESULTS_MIN = 16;
 
     /** The retained events of all channels together. */
     static final int RETAINED_EVENTS = 100_000;
@@ -48,10 +45,7 @@ final class FusionLimits {
     /** A timer or a submission closes no further round after this many sensors times rounds. That leaves work for accusations. */
     static final int READINGS_CLOSED_AT_ONCE = 1_024;
 
-    /**
-     * The other limits allow about 800 MB as the kit counts, and one client may hold half of the capacity. So no sensor is
-     * refused for the bytes of others.
-     */
+    /** The storage quota, which alone limits the number of channels. */
     static final long CAPACITY_BYTES = 2L << 30;
 
     // Steps of work beside the changes of state, as CommandCostsIT measures them.
@@ -81,10 +75,11 @@ final class FusionLimits {
 
     /**
      * How many results are kept beside those of rounds that may still be open. Results with more sensors are larger, so
-     * fewer are kept.
+     * fewer are kept. Fewer are also kept in a group with many channels.
      */
-    static int keptResultsMax(int sensors) {
-        return Math.min(KEPT_RESULTS_MAX, STORED_READINGS_PER_CHANNEL / sensors);
+    static int keptResultsMax(int sensors, int channels) {
+        int readings = Math.min(STORED_READINGS_PER_CHANNEL, SHARED_STORED_READINGS / channels);
+        return Math.max(KEPT_RESULTS_MIN, Math.min(KEPT_RESULTS_MAX, readings / sensors));
     }
 
     /** How many rounds of a channel with a period can be open. They close a few at a time. */

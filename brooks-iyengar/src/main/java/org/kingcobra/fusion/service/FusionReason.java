@@ -14,6 +14,10 @@ enum FusionReason implements Reason {
     ROUNDS_CLOSE_BY_TIME("the rounds of this channel close automatically"),
     ALARM_PREMISE("at most {0} of the sensors may be faulty, and an honest one misses the true value with a"
             + " probability of at most 0.27 % in each measurement, whatever came before"),
+    NO_SUCH_CHANNEL("no channel has this name: create it first, or use the full name SERVICE/NAME for a service's"
+            + " channel. A service must write /NAME for a client's channel"),
+    ALL_EXCLUDED("all sensors would be excluded: include another one first, or delete the channel"),
+    HALF_WIDTH_RANGE("expected a half-width from {0} to {1}, got {2}"),
     ;
 
     private final String sentence;

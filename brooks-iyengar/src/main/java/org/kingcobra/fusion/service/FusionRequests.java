@@ -4,16 +4,24 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.fusion.HalfWidth;
 
 /**
  * The commands, queries and answers of {@link FusionService}. A constructor
  * throws an {@link IllegalArgumentException} for an argument beyond its limit.
+ *
+ * <p>A channel belongs to the service that creates it in a nested call, or else to the client. A service names its own
+ * channels by the short names that it gave them, and a client's channel as {@code /NAME}. Everybody else names a service's
+ * channel by its full name, {@code SERVICE/NAME}. Any other name is refused with {@link FusionStatus#UNKNOWN_CHANNEL}.
+ * Only the owner may change a channel, and others get {@link FusionStatus#NOT_THE_OWNER}.
  */
+@API(status = API.Status.STABLE)
 public final class FusionRequests {
     /** The most readings of one submission, and rounds of one request. */
     public static final int ROUNDS_PER_COMMAND_MAX = FusionLimits.OPEN_ROUNDS_MAX;
@@ -21,19 +29,53 @@ public final class FusionRequests {
     /** The most values of one submission. */
     public static final int VALUES_PER_COMMAND_MAX = 1_024;
 
+    /** The most names in an answer to {@link ListChannels}. */
+    public static final int LISTED_CHANNELS = 256;
+
     private FusionRequests() {}
 
-    /** Creates a channel that the client owns. */
+    /**
+     * Creates a channel, which counts against the client's storage quota. It is refused with
+     * {@link FusionStatus#CHANNEL_EXISTS} if the name is taken. Nobody else can take a name from a service.
+     *
+     * @param channel the short name, of 1 to 64 characters from {@code A-Z a-z 0-9 _ . : -}
+     */
+    @API(status = API.Status.STABLE)
     public record CreateChannel(String channel, ChannelRules rules) implements Command<FusionConfig> {
         public CreateChannel {
             LegalNames.check(channel);
         }
     }
 
-    /** Starts the next epoch of a channel of the client. Open rounds lose their readings. */
+    /** Starts the next epoch of a channel, with the same period. Open rounds lose their readings, all alarms end, and exclusions stay. */
+    @API(status = API.Status.STABLE)
     public record ReconfigureChannel(String channel, ChannelRules rules) implements Command<FusionConfig> {}
 
-    /** Deletes a channel of the client, with its rounds and records. */
+    /**
+     * Changes the half-width for the values that arrive from now on, and ends all alarms. Open rounds keep their readings. It is
+     * refused with {@link FusionStatus#TAKES_NO_VALUES} or {@link FusionStatus#HALF_WIDTH_OUT_OF_RANGE}.
+     */
+    @API(status = API.Status.STABLE)
+    public record SetHalfWidth(String channel, HalfWidth halfWidth) implements Command<FusionConfig> {}
+
+    /**
+     * Fuses a channel without a sensor, beginning with the rounds that are open. The sensor's alarm ends, and its further
+     * readings get {@link FusionStatus#SENSOR_EXCLUDED}. A repetition has no effect.
+     *
+     * <p>The channel then tolerates tau faults among the other sensors, but always fewer than half of them. So two remaining
+     * sensors must agree. It is refused with {@link FusionStatus#UNKNOWN_SENSOR} or {@link FusionStatus#NO_SENSOR_LEFT}.
+     *
+     * @param sensor its name in the channel
+     */
+    @API(status = API.Status.STABLE)
+    public record ExcludeSensor(String channel, String sensor) implements Command<Done> {}
+
+    /** Reverses {@link ExcludeSensor}. It has no effect on a sensor that is not excluded. */
+    @API(status = API.Status.STABLE)
+    public record IncludeSensor(String channel, String sensor) implements Command<Done> {}
+
+    /** Deletes a channel with its rounds and records, and frees their storage. Open rounds get no result. */
+    @API(status = API.Status.STABLE)
     public record DeleteChannel(String channel) implements Command<Done> {}
 
     /**
@@ -44,8 +86,10 @@ public final class FusionRequests {
      * <p>The answer has one status for each reading, so check them. If no reading has any effect, the command is
      * refused with the gravest status.
      *
+     * @param channel its full name, also in a nested call
      * @param rules the {@link FusionConfig#digest()} under which the sensor has measured
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public record SubmitReadings(String channel, Digest rules, List<Reading> readings)
             implements Command<List<FusionStatus>> {
         public SubmitReadings {
@@ -62,6 +106,7 @@ public final class FusionRequests {
      * Submits values that the client signs for, or that their sensors have signed. The answer has one status for each value,
      * even if none counts. A repetition has no effect if the values have times.
      */
+    @API(status = API.Status.STABLE)
     public record SubmitValues(String channel, List<SensorValue> values) implements Command<List<FusionStatus>> {
         /**
          * Checks the values.
@@ -78,9 +123,11 @@ public final class FusionRequests {
     }
 
     /** Accuses a sensor if it signed this reading to the client, while another one counts in the group. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record ShowReading(SignedReading told) implements Command<Done> {}
 
-    /** Closes rounds of a channel of the client that has no period, and answers with their results without regions. */
+    /** Closes rounds of a channel that has no period, and answers with their results without regions. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record CloseRounds(String channel, List<Long> rounds) implements Command<List<RoundAnswer>> {
         public CloseRounds {
             checkCount(rounds, "rounds");
@@ -88,12 +135,15 @@ public final class FusionRequests {
     }
 
     /** Reads the current configuration of a channel. */
+    @API(status = API.Status.STABLE)
     public record GetChannel(String channel) implements Query<FusionConfig> {}
 
     /** Reads one result with its regions. A refusal says whether the round is open or forgotten. */
+    @API(status = API.Status.STABLE)
     public record GetRound(String channel, long round) implements Query<ClosedRound> {}
 
     /** Reads results without their regions. Each round is named once, so the kept results bound the answer. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record GetRounds(String channel, List<Long> rounds) implements Query<List<RoundAnswer>> {
         /**
          * Checks the values.
@@ -107,6 +157,7 @@ public final class FusionRequests {
     }
 
     /** Reads the newest kept results, or those before a round. They come newest first, and without their regions. */
+    @API(status = API.Status.STABLE)
     public record GetLatest(String channel, int count, Optional<Long> before) implements Query<List<ClosedRound>> {
         /**
          * Checks the values.
@@ -122,22 +173,58 @@ public final class FusionRequests {
         }
     }
 
-    /** Reads the health of all channels, in the order of their names. */
-    public record GetSummaries() implements Query<List<ChannelSummary>> {}
+    /**
+     * Reads the health of the channels that most need attention. For each {@link ChannelSummary.Condition}, these are the
+     * stalest channels overall, and the stalest ones of services and trusted owners. So strangers cannot hide the latter.
+     */
+    @API(status = API.Status.INTERNAL)
+    public record GetSummaries(List<ClientId> trustedOwners) implements Query<ChannelOverview> {
+        public static final int OWNERS_MAX = 256;
+
+        public GetSummaries {
+            checkArgument(
+                    trustedOwners.size() <= OWNERS_MAX,
+                    "expected at most %s owners, got %s",
+                    OWNERS_MAX,
+                    trustedOwners.size());
+        }
+    }
+
+    /**
+     * The answer to {@link GetSummaries}.
+     *
+     * @param total how many channels the group has
+     * @param listed in the order of their names
+     */
+    @API(status = API.Status.INTERNAL)
+    public record ChannelOverview(int total, List<ChannelSummary> listed) {
+        /** So many channels of each condition are listed, and as many again of services and trusted owners. */
+        public static final int LISTED_PER_CONDITION = 100;
+    }
 
     /**
      * Reads the reading of a sensor that counts in a round, under the rules with this digest. That answer never changes. While
      * the round is open, only the sensor itself gets it.
+     *
+     * @param channel its full name, also in a nested call
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public record GetReading(String channel, Digest rules, ClientId sensor, long round) implements Query<Reading> {}
 
     /** Reads the record of a sensor, and the newest evidence against it. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record GetEvidence(String channel, ClientId sensor) implements Query<SensorFile> {}
 
-    /** Reads the names of all channels, in ascending order. */
-    public record GetChannels() implements Query<List<String>> {}
+    /**
+     * Reads the full names of up to {@link #LISTED_CHANNELS} channels, in ascending order. A shorter answer is the last page.
+     *
+     * @param after the last name of the previous page, or empty for the first page
+     */
+    @API(status = API.Status.STABLE)
+    public record ListChannels(Optional<String> after) implements Query<List<String>> {}
 
     /** Reads the score and state of each sensor of a channel. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record GetSensors(String channel) implements Query<ChannelSensors> {}
 
     /**
@@ -145,29 +232,28 @@ public final class FusionRequests {
      *
      * @param nextRound the lowest round that is neither closed nor skipped
      * @param records one for each sensor of the configuration, in the same order
+     * @param excluded the ascending indexes of the sensors that the owner has excluded
      */
-    public record ChannelSensors(FusionConfig config, long nextRound, List<SensorRecord> records) {
+    @API(status = API.Status.EXPERIMENTAL)
+    public record ChannelSensors(
+            FusionConfig config,
+            long nextRound,
+            List<SensorRecord> records,
+            List<Integer> excluded,
+            ChannelSummary summary) {
         /** Whether more than tau sensors are alarmed. Then tau is too small, or the intervals are too narrow. */
         public boolean isTauExceeded() {
-            return records.stream()
-                            .filter(record -> record.contract().isAlarmed())
-                            .count()
-                    > config.rules().tau();
+            return summary.faults().alarmed() > summary.tau();
         }
     }
 
     /** One round of a request. The result is present if the status is {@link FusionStatus#ACCEPTED}. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record RoundAnswer(FusionStatus status, Optional<ClosedRound> round) {}
 
     /** The record of a sensor, and the newest evidence against it, proofs first. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record SensorFile(SensorRecord record, List<SensorEvidence> evidence) {}
-
-    /** A channel was displaced from the full table. The event's subject is the owner's key in hexadecimal. */
-    public record ChannelRemoved(String channel) {
-        static String subject(ClientId owner) {
-            return owner.toHex();
-        }
-    }
 
     private static void checkCount(List<?> list, String elements) {
         checkArgument(

@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionScratch;
-import org.kingcobra.fusion.service.FusionRequests.ChannelRemoved;
 
 /** The state of the service: configurations, open rounds, kept results and the evidence book. */
 final class FusionState {
@@ -44,18 +45,23 @@ final class FusionState {
      *
      * @param nextRound the lowest round that is neither closed nor skipped
      * @param keptRounds how many results of the channel are kept
+     * @param undetectedRounds how many of the newest rounds in a row had too few readings for detection, up to a limit
      */
-    record Progress(long nextRound, int keptRounds, ChannelSummary summary) {}
+    record Progress(long nextRound, int keptRounds, int undetectedRounds, ChannelSummary summary) {}
+
+    /** The timer that closes a channel's lowest open round. */
+    record RoundTimer(long round, TimerId id) {}
 
     final Definition service;
-    final LeasedMap<String, Channel> channels;
+    final ServiceMap<String, Channel> channels;
     final ServiceMap<RoundKey, OpenRound> rounds;
 
     /** The one timer of each channel that has a period and an open round. */
-    final ServiceMap<String, TimerId> deadlines;
+    final ServiceMap<String, RoundTimer> deadlines;
 
     final ServiceMap<RoundKey, KeptRound> results;
     final EvidenceBook book;
+    final Summaries summaries;
     /** A workspace, which holds no state between two rounds. */
     final FusionScratch scratch = new FusionScratch(FusionLimits.SENSORS_PER_CHANNEL_MAX);
 
@@ -65,30 +71,35 @@ final class FusionState {
         this.service = service;
         progress = service.map("progress", String.class, Progress.class);
         rounds = service.map("open-rounds", RoundKey.class, OpenRound.class);
-        deadlines = service.map("deadlines", String.class, TimerId.class);
+        deadlines = service.map("deadlines", String.class, RoundTimer.class);
         results = service.map("results", RoundKey.class, KeptRound.class);
         book = new EvidenceBook(service);
-        channels = service.leasedMap(
-                "channels", String.class, Channel.class, FusionLimits.CHANNEL_LEASES, (removed, call) -> {
-                    removeContents(removed.value(), call);
-                    call.publish(ChannelRemoved.subject(removed.owner()), new ChannelRemoved(removed.key()));
-                });
+        channels = service.map("channels", String.class, Channel.class);
+        summaries = new Summaries(service, progress);
     }
 
-    /** Refuses the request unless the channel exists. */
-    Channel channel(String name) {
-        return channels.require(name, FusionStatus.UNKNOWN_CHANNEL);
+    /** Refuses the request unless a channel has this full name. */
+    Channel channel(String fullName) {
+        return channels.get(fullName)
+                .orElseThrow(
+                        () -> new RefusedException(FusionStatus.UNKNOWN_CHANNEL, FusionReason.NO_SUCH_CHANNEL.with()));
     }
 
-    /** Refuses the command unless the channel exists and is the client's. */
+    /** Refuses the request unless its sender knows a channel by this name. */
+    Channel channel(String name, Requester requester) {
+        return channel(ChannelNames.resolve(name, requester));
+    }
+
+    /** Refuses the command unless the channel exists and belongs to the calling service, or else to the client. */
     Channel owned(String name, Invocation call) {
-        Channel channel = channel(name);
-        call.require(channel.config().owner().equals(call.client()), FusionStatus.NOT_THE_OWNER);
+        Channel channel = channel(name, call);
+        call.require(channel.config().owner().equals(ChannelNames.ownerFor(call)), FusionStatus.NOT_THE_OWNER);
         return channel;
     }
 
-    /** Removes all that is kept of a channel beside its entry in {@link #channels}. */
-    void removeContents(Channel channel, Invocation call) {
+    /** Removes a channel, and all that is kept of it. */
+    void remove(Channel channel, Invocation call) {
+        channels.remove(channel.name());
         dropOpenRounds(channel, call);
         results.withPrefix(channel.name()).clear();
         for (int sensor = 0; sensor < channel.sensorCount(); sensor++) {
@@ -99,7 +110,7 @@ final class FusionState {
 
     void dropOpenRounds(Channel channel, Invocation call) {
         rounds.withPrefix(channel.name()).clear();
-        deadlines.remove(channel.name()).ifPresent(call::cancel);
+        deadlines.remove(channel.name()).ifPresent(timer -> call.cancel(timer.id()));
     }
 
     /** A copy of the readings of an open round, by the index of their sensor. */
@@ -109,13 +120,13 @@ final class FusionState {
         return bySensor;
     }
 
-    List<ChannelSummary> summaries() {
-        return progress.values().map(Progress::summary).toList();
+    Progress progress(Channel channel) {
+        return progress.get(channel.name()).orElseThrow();
     }
 
     /** The lowest round of a channel that is neither closed nor skipped. */
     long nextRound(Channel channel) {
-        return progress.get(channel.name()).orElseThrow().nextRound();
+        return progress(channel).nextRound();
     }
 
     /** Whether the round was closed or skipped. */
@@ -126,35 +137,65 @@ final class FusionState {
     /** Notes new rules, and permanently skips the rounds below their first one. */
     void beginEpoch(Channel channel, Instant now) {
         Optional<Progress> old = progress.get(channel.name());
-        ChannelRules rules = channel.rules();
-        ChannelSummary summary = new ChannelSummary(
-                channel.name(),
-                channel.config().owner(),
-                rules.closeRule(),
-                channel.sensorCount(),
-                rules.tau(),
-                now,
-                old.flatMap(before -> before.summary().lastFused()),
-                0);
-        long next = firstOpen(channel, Math.max(old.map(Progress::nextRound).orElse(0L), rules.firstRound()));
+        long next = firstOpen(
+                channel,
+                Math.max(
+                        old.map(Progress::nextRound).orElse(0L), channel.rules().firstRound()));
         int kept = forgetOldest(channel, next, old.map(Progress::keptRounds).orElse(0));
-        progress.put(channel.name(), new Progress(next, kept, summary));
+        Optional<Instant> lastFused = old.flatMap(before -> before.summary().lastFused());
+        List<SensorRecord> records = old.isEmpty() ? List.of() : book.records(channel);
+        progress.put(channel.name(), new Progress(next, kept, 0, summary(channel, now, lastFused, records, 0)));
     }
 
-    /** Keeps a result, and forgets the oldest beyond the limit. */
-    void keepResult(Channel channel, KeptRound closed) {
-        results.put(channel.round(closed.round().round()), closed);
-        Progress old = progress.get(channel.name()).orElseThrow();
-        long next = channel.rules().closeRule().hasPeriod()
-                ? closed.round().round() + 1
-                : firstOpen(channel, old.nextRound());
+    /** Keeps a result, and forgets the oldest beyond the limit. The records are those after the round. */
+    void keepResult(Channel channel, KeptRound closed, List<SensorRecord> records) {
+        ClosedRound round = closed.round();
+        results.put(channel.round(round.round()), closed);
+        Progress old = progress(channel);
+        long next = channel.rules().closeRule().hasPeriod() ? round.round() + 1 : firstOpen(channel, old.nextRound());
         int kept = forgetOldest(channel, next, old.keptRounds() + 1);
-        progress.put(channel.name(), new Progress(next, kept, old.summary().after(closed.round())));
+        int undetected =
+                round.watch().isDetectionOff() ? Math.min(old.undetectedRounds() + 1, SensorRecord.SILENT_ROUNDS) : 0;
+        Optional<Instant> lastFused = round.result() instanceof FusionResult.Fused
+                ? Optional.of(round.time())
+                : old.summary().lastFused();
+        ChannelSummary summary = summary(channel, old.summary().configured(), lastFused, records, undetected);
+        progress.put(channel.name(), new Progress(next, kept, undetected, summary));
+    }
+
+    /** Updates the summary after the sensors' records or exclusions have changed between two rounds. */
+    void summarize(Channel channel) {
+        Progress old = progress(channel);
+        ChannelSummary summary = summary(
+                channel,
+                old.summary().configured(),
+                old.summary().lastFused(),
+                book.records(channel),
+                old.undetectedRounds());
+        progress.put(channel.name(), new Progress(old.nextRound(), old.keptRounds(), old.undetectedRounds(), summary));
+    }
+
+    private static ChannelSummary summary(
+            Channel channel,
+            Instant configured,
+            Optional<Instant> lastFused,
+            List<SensorRecord> records,
+            int undetected) {
+        return new ChannelSummary(
+                channel.name(),
+                channel.config().owner(),
+                channel.rules().closeRule(),
+                channel.sensorCount(),
+                channel.tau(),
+                configured,
+                lastFused,
+                ChannelSummary.Faults.of(records),
+                undetected == SensorRecord.SILENT_ROUNDS || channel.isDetectionOff(channel.includedCount()));
     }
 
     /** Returns how many results remain. One above the first open round stays, or its round would be open again. */
     private int forgetOldest(Channel channel, long next, int kept) {
-        int keptMax = channel.rules().keptResultsMax();
+        int keptMax = FusionLimits.keptResultsMax(channel.sensorCount(), channels.size());
         if (kept <= keptMax) {
             return kept;
         }

@@ -2,26 +2,27 @@ package org.kingcobra.fusion.service;
 
 import java.util.Collections;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.RefusedException;
 
 /**
  * The reasons why a fusion request is refused, and the outcomes of individual readings and rounds. Answers encode an
  * outcome by its ordinal, so new constants must be added at the end.
  */
+@API(status = API.Status.STABLE)
 public enum FusionStatus {
     /** The reading counts, or the round's result is in the answer. It is never a reason to refuse. */
     ACCEPTED,
 
+    /** No channel has this name. A client must use the full name of a service's channel. */
     UNKNOWN_CHANNEL,
+    /** The namespace of the calling service, or that of all clients, already has a channel of this name. */
     CHANNEL_EXISTS,
+    /** Only the service or the client that created a channel may change or delete it. */
     NOT_THE_OWNER,
-    /** The owner has as many channels as one may have: delete one. */
-    TOO_MANY_CHANNELS,
-    /** The table of channels is full, and this client cannot displace any owner. */
-    NO_PLACE_FOR_A_CHANNEL,
 
     // A submission as a whole. Neither is held against the sensor.
-    /** The key is not a sensor of this channel. */
+    /** The key or the name is not that of a sensor of this channel. */
     UNKNOWN_SENSOR,
     /** The channel has other rules than those that the reading was signed under: ask for them, and sign again. */
     SIGNED_UNDER_OTHER_RULES,
@@ -64,7 +65,15 @@ public enum FusionStatus {
     /** Neither new rules nor the owner can change when the rounds of a channel end. */
     PERIOD_IS_FIXED,
     /** The value is marked as held, but its sensor is not bridged. Such a sensor must measure in each round. */
-    HOLD_NEEDS_A_BRIDGE;
+    HOLD_NEEDS_A_BRIDGE,
+
+    // The owner's corrections.
+    /** The owner has excluded the sensor, so its reading is dropped. */
+    SENSOR_EXCLUDED,
+    /** A channel needs at least one sensor that is not excluded. */
+    NO_SENSOR_LEFT,
+    /** The half-width is finer than the channel's scale, or too large for it. */
+    HALF_WIDTH_OUT_OF_RANGE;
 
     /** Refuses a command, for its gravest reason, unless one of its readings or rounds has taken effect. */
     static void requireEffect(List<FusionStatus> outcomes) {

@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionScratch;
 import org.kingcobra.fusion.SensorReport;
@@ -19,17 +21,44 @@ import org.kingcobra.fusion.SensorReport;
  *
  * @param round the round without its regions
  * @param sensors how many the channel had
- * @param readings those within the limits, by ascending index of their sensor
+ * @param readings those of included sensors that are within the limits, by ascending index of their sensor
  */
 record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
     record Counted(int sensor, long lo, long hi) {}
 
-    /** Fuses readings. Sensors without a reading are missing. */
-    static FusionResult fuse(
-            FusionParameters parameters, List<Counted> readings, Estimator estimator, FusionScratch scratch) {
-        List<SensorReport> reports = new ArrayList<>(Collections.nCopies(parameters.sensors(), SensorReport.missing()));
-        readings.forEach(reading -> reports.set(reading.sensor, SensorReport.reading(reading.lo, reading.hi)));
-        return BrooksIyengar.fuse(parameters, reports, estimator, scratch);
+    /** Fuses the readings of the included sensors. Those without a reading are missing. */
+    static FusionResult fuse(Channel channel, List<Counted> readings, FusionScratch scratch) {
+        return fuse(
+                included(channel.sensorCount(), channel.excluded()),
+                channel.tau(),
+                readings,
+                channel.rules().estimator(),
+                scratch);
+    }
+
+    private static List<Integer> included(int sensors, List<Integer> excluded) {
+        return IntStream.range(0, sensors)
+                .filter(sensor -> Collections.binarySearch(excluded, sensor) < 0)
+                .boxed()
+                .toList();
+    }
+
+    /** The algorithm numbers only the included sensors, so its accusations are mapped back to the channel's indexes. */
+    private static FusionResult fuse(
+            List<Integer> included, int tau, List<Counted> readings, Estimator estimator, FusionScratch scratch) {
+        List<SensorReport> reports = new ArrayList<>(Collections.nCopies(included.size(), SensorReport.missing()));
+        readings.forEach(reading -> reports.set(
+                Collections.binarySearch(included, reading.sensor), SensorReport.reading(reading.lo, reading.hi)));
+        FusionResult result =
+                BrooksIyengar.fuse(new FusionParameters(included.size(), tau), reports, estimator, scratch);
+        if (!(result instanceof Fused fused)) {
+            return result;
+        }
+        List<Accused> accused = fused.accused().stream()
+                .map(one -> new Accused(included.get(one.sensor()), one.evidence()))
+                .toList();
+        return new Fused(
+                fused.bounds(), fused.estimate(), fused.regions(), fused.maxOverlap(), fused.present(), accused, tau);
     }
 
     /** The reading of a sensor, if one counted. */
@@ -45,11 +74,11 @@ record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
         if (!(round.result() instanceof Fused fused)) {
             return round;
         }
-        FusionResult result = fuse(
-                new FusionParameters(sensors, fused.tau()),
+        return round.with(fuse(
+                included(sensors, round.watch().excluded()),
+                fused.tau(),
                 readings,
                 fused.estimate().estimator(),
-                scratch);
-        return new ClosedRound(round.channel(), round.round(), round.time(), round.epoch(), result, round.watch());
+                scratch));
     }
 }

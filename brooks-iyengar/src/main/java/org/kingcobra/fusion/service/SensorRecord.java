@@ -9,9 +9,13 @@ import org.kingcobra.fusion.DriftCusum;
  *
  * @param lastCompared for a sensor behind a bridge, the measurement that was scored last; repeats of it are not scored
  *     again
+ * @param silentRounds how many of the newest rounds in a row had no usable reading of it, up to {@value #SILENT_ROUNDS}
  */
 public record SensorRecord(
-        Counts counts, ContractScore contract, DriftCusum drift, Optional<Measurement> lastCompared) {
+        Counts counts, ContractScore contract, DriftCusum drift, Optional<Measurement> lastCompared, int silentRounds) {
+    /** A sensor is silent if so many rounds in a row have closed without it. */
+    public static final int SILENT_ROUNDS = 5;
+
     /**
      * Identifies a measurement. It includes the value, so a bridge cannot pass a new value off as a held one.
      *
@@ -62,14 +66,23 @@ public record SensorRecord(
     }
 
     static final SensorRecord NEW =
-            new SensorRecord(Counts.NONE, ContractScore.START, DriftCusum.start(), Optional.empty());
+            new SensorRecord(Counts.NONE, ContractScore.START, DriftCusum.start(), Optional.empty(), 0);
 
     SensorRecord plus(Counts more) {
-        return new SensorRecord(counts.plus(more), contract, drift, lastCompared);
+        return new SensorRecord(counts.plus(more), contract, drift, lastCompared, silentRounds);
+    }
+
+    SensorRecord afterRound(boolean wasSilent) {
+        return new SensorRecord(
+                counts, contract, drift, lastCompared, wasSilent ? Math.min(silentRounds + 1, SILENT_ROUNDS) : 0);
+    }
+
+    public boolean isSilent() {
+        return silentRounds == SILENT_ROUNDS;
     }
 
     /** A copy with the same counts, and with both tests reset. */
     SensorRecord untested() {
-        return new SensorRecord(counts, ContractScore.START, DriftCusum.start(), Optional.empty());
+        return new SensorRecord(counts, ContractScore.START, DriftCusum.start(), Optional.empty(), 0);
     }
 }

@@ -2,6 +2,7 @@ package org.kingcobra.fusion.service;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -39,24 +40,29 @@ final class SensorStatistics {
     private final EvidenceBook book;
     private final Channel channel;
     private final FusionScratch scratch;
-    private final List<SensorRecord> records = new ArrayList<>();
+    private final List<SensorRecord> records;
     private final List<Map.Entry<Integer, ContractEvidence>> accused = new ArrayList<>();
 
     SensorStatistics(FusionState state, Channel channel) {
         this.book = state.book;
         this.channel = channel;
         this.scratch = state.scratch;
-        for (int sensor = 0; sensor < channel.sensorCount(); sensor++) {
-            records.add(book.record(channel.key(sensor)));
-        }
+        this.records = new ArrayList<>(book.records(channel));
     }
 
-    /** Advances every sensor of the channel by one round. */
+    /** The record of each sensor after the rounds that were observed. */
+    List<SensorRecord> records() {
+        return Collections.unmodifiableList(records);
+    }
+
+    /** Advances every included sensor of the channel by one round. The readings are theirs. */
     Watch observe(long round, Map<Integer, KeptReading> readings) {
         List<Integer> silent = new ArrayList<>();
         for (int sensor = 0; sensor < records.size(); sensor++) {
             KeptReading reading = readings.get(sensor);
-            if (reading == null || !reading.counts()) {
+            boolean isSilent = !channel.isExcluded(sensor) && (reading == null || !reading.counts());
+            records.set(sensor, records.get(sensor).afterRound(isSilent));
+            if (isSilent) {
                 add(sensor, reading == null ? Counts.OMITTED : Counts.REFUSED);
                 silent.add(sensor);
             }
@@ -74,7 +80,7 @@ final class SensorStatistics {
             }
         }
         List<Integer> alarmed = matching(record -> record.contract().isAlarmed());
-        boolean isTauExceeded = alarmed.size() > channel.rules().tau();
+        boolean isTauExceeded = alarmed.size() > channel.tau();
         if (!isTauExceeded) {
             raised.forEach((sensor, evidence) -> accused.add(Map.entry(sensor, evidence)));
         }
@@ -82,7 +88,9 @@ final class SensorStatistics {
                 matching(record -> record.drift().isDrifting()),
                 alarmed,
                 silent,
-                isTauExceeded || agreement == Outcome.NO_QUORUM);
+                channel.excluded(),
+                isTauExceeded || agreement == Outcome.NO_QUORUM,
+                channel.isDetectionOff(reported(readings.values())));
     }
 
     /** The names of the sensors whose alarms began in an observed round, and accuse them. */
@@ -105,7 +113,7 @@ final class SensorStatistics {
     /** Fuses the reported readings into the scratch. They are too few unless there are more than 2 tau. */
     private Outcome fuseReported(Collection<KeptReading> readings) {
         int reported = reported(readings);
-        int tau = channel.rules().tau();
+        int tau = channel.tau();
         if (FusionParameters.check(reported, tau) != FusionParameters.Status.LEGAL) {
             return Outcome.TOO_FEW_READINGS;
         }
@@ -135,7 +143,12 @@ final class SensorStatistics {
         Interval middle = new Interval(scratch.faultTolerantLo(), scratch.faultTolerantHi());
         records.set(
                 sensor,
-                new SensorRecord(before.counts(), contract, before.drift().next(reading, middle), kept.measurement())
+                new SensorRecord(
+                                before.counts(),
+                                contract,
+                                before.drift().next(reading, middle),
+                                kept.measurement(),
+                                before.silentRounds())
                         .plus(Counts.compared(isBroken, information(others, reading))));
         boolean isRaised = contract.isAlarmed() && !before.contract().isAlarmed();
         if (isRaised) {
@@ -151,7 +164,7 @@ final class SensorStatistics {
                 new Interval(reading.lo(), reading.hi()),
                 new Interval(scratch.boundLo(), scratch.boundHi()),
                 reported,
-                channel.rules().tau(),
+                channel.tau(),
                 records.get(reading.sensor()).contract().score());
     }
 

@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
@@ -22,6 +23,7 @@ import org.kingcobra.bft.model.Identity;
  * @param heldSince when it was measured, if a bridge repeats it for the later round of {@code time}: see
  *     {@link #heldAt}
  */
+@API(status = API.Status.STABLE)
 public record SensorValue(
         String sensor,
         BigDecimal value,

@@ -22,7 +22,7 @@ public record SignedReading(
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra reading to one receiver 1");
 
     public SignedReading {
-        LegalNames.check(channel);
+        ChannelNames.checkFull(channel);
     }
 
     /**

@@ -15,15 +15,12 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 
-/** No client makes the service's state grow without end, or takes it from the others. */
+/** No client makes the service's state grow without end. */
 @Tag("full")
 class BoundedStateTest {
     /** This number of sensors leaves room for 64 results. */
@@ -98,42 +95,5 @@ class BoundedStateTest {
             submit(rig, name, "s1");
             assertTrue(rig.execute(OWNER, new DeleteChannel(name)).isDone());
         });
-    }
-
-    @Test
-    void aPartyWithManyKeysNeitherDisplacesASilentChannelNorKeepsOthersOut() {
-        ServiceHarness group =
-                ServiceHarness.ofParties(List.of("acme", "bolt", "cedar", "delta"), 3, FusionService.MOUNT);
-        group.advanceTo(1);
-        Identity farmer = permitted(group, "acme", 0);
-        Identity first = permitted(group, "delta", 0);
-        assertTrue(group.execute(first, new CreateChannel("first", bridged("s", 1)))
-                .isDone());
-        group.advance(Duration.ofDays(1));
-        assertTrue(group.execute(farmer, new CreateChannel("field", bridged("s", 1)))
-                .isDone());
-        group.advance(Duration.ofDays(180));
-        int taken = IntStream.rangeClosed(1, 9)
-                .map(key -> create32(group, permitted(group, "delta", key), "d" + key))
-                .sum();
-        assertEquals(255, taken);
-        assertEquals(32, create32(group, permitted(group, "bolt", 0), "b"));
-        assertTrue(group.service(FusionService.class).config("field").isPresent());
-    }
-
-    private static Identity permitted(ServiceHarness group, String party, int number) {
-        Identity key = ServiceHarness.identity(party + number);
-        new GroupAuthority(group.client(party)).permit(key);
-        return key;
-    }
-
-    /** Returns how many were created. */
-    private static int create32(ServiceHarness group, Identity owner, String prefix) {
-        return IntStream.range(0, 32)
-                .map(i -> group.execute(owner, new CreateChannel(prefix + "-" + i, bridged("s", 1)))
-                                .isDone()
-                        ? 1
-                        : 0)
-                .sum();
     }
 }

@@ -16,16 +16,16 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Page;
-import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
@@ -33,6 +33,7 @@ import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.ListChannels;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 
 class ChannelsTest {
@@ -86,38 +87,24 @@ class ChannelsTest {
     }
 
     @Test
-    void oneOwnerCannotTakeAllChannels() {
-        for (int i = 0; i < FusionLimits.CHANNEL_LEASES.placesPerOwner(); i++) {
-            assertTrue(create("channel-" + i, rules(1, 0)).isDone());
-        }
-        assertTrue(create("one-more", rules(1, 0)).is(FusionStatus.TOO_MANY_CHANNELS));
-        assertTrue(rig.execute(OUTSIDER, new CreateChannel("one-more", rules(1, 0)))
-                .isDone());
-        assertTrue(rig.execute(OWNER, new DeleteChannel("channel-0")).isDone());
-        assertTrue(create("channel-0", rules(1, 0)).isDone());
-    }
-
-    /** Keys cost nothing, so many of them must not keep other owners out permanently. */
-    @Test
-    void aFullTableDisplacesAChannelThatWasUnusedFor30Days() {
-        rig.harness.advanceTo(DAY_MICROS);
-        for (int i = 0; i < FusionLimits.CHANNEL_LEASES.places(); i++) {
-            Identity owner = ServiceHarness.identity("owner " + i / FusionLimits.CHANNEL_LEASES.placesPerOwner());
-            assertTrue(rig.execute(owner, new CreateChannel("channel-" + i, rules(1, 0)))
-                    .isDone());
-        }
-        rig.harness.advanceTo(30 * DAY_MICROS);
-        assertTrue(create("one-more", rules(1, 0)).is(FusionStatus.NO_PLACE_FOR_A_CHANNEL));
-        rig.useConfig(rig.service().config("channel-0").orElseThrow());
-        assertAccepted(rig.submit(1, 0, 1, 2));
-        rig.harness.advanceTo(31 * DAY_MICROS);
-        assertTrue(create("one-more", rules(1, 0)).isDone());
-        assertTrue(rig.service().config("channel-0").isPresent());
-        assertEquals(Optional.empty(), rig.service().config("channel-1"));
+    void oneOwnerHasHundredsOfChannelsAndAnybodyListsThemInPages() {
+        List<String> names =
+                IntStream.range(1_000, 1_300).mapToObj(i -> "channel-" + i).toList();
+        names.forEach(name -> assertTrue(create(name, rules(1, 0)).isDone()));
+        Client reader = rig.client(OUTSIDER);
+        assertEquals(names.subList(0, 256), reader.call(new ListChannels(Optional.empty())));
+        assertEquals(names.subList(256, 300), reader.call(new ListChannels(Optional.of(names.get(255)))));
     }
 
     @Test
-    void aSilentChannelStaysWhileThereIsRoom() {
+    void manyChannelsShareTheRoomForResultsAndEachKeepsSome() {
+        assertEquals(2_048, FusionLimits.keptResultsMax(3, 80));
+        assertEquals(17, FusionLimits.keptResultsMax(3, 10_000));
+        assertEquals(16, FusionLimits.keptResultsMax(1_024, 1_000_000));
+    }
+
+    @Test
+    void aSilentChannelStaysForTenYears() {
         rig.harness.advanceTo(DAY_MICROS);
         rig.useConfig(configOf(create(ROOM, rules(1, 0))));
         rig.harness.advance(Duration.ofDays(3_650));

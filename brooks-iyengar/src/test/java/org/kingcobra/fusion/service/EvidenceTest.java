@@ -24,7 +24,6 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
-import org.kingcobra.fusion.service.FusionRequests.GetChannels;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.FusionRequests.SensorFile;
@@ -118,9 +117,8 @@ class EvidenceTest {
     void anybodyReadsTheScoreAndStateOfEachSensor() {
         rounds(0, 5, OFF);
         Client reader = rig.client(OUTSIDER);
-        assertEquals(List.of(ROOM), reader.call(new GetChannels()));
         ChannelSensors sensors = reader.call(new GetSensors(ROOM));
-        assertEquals(new ChannelSensors(rig.config(), 5, sensors.records()), sensors);
+        assertEquals(new ChannelSensors(rig.config(), 5, sensors.records(), List.of(), sensors.summary()), sensors);
         assertEquals(
                 List.of(ContractScore.START, ContractScore.START, ContractScore.START, new ContractScore(415, true)),
                 sensors.records().stream().map(SensorRecord::contract).toList());

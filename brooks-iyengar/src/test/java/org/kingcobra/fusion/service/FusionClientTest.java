@@ -23,7 +23,6 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
-import org.kingcobra.fusion.service.FusionRequests.ChannelRemoved;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
@@ -185,22 +184,6 @@ class FusionClientTest {
         subscription.close();
         owner.submit(new CloseRounds(ROOM, List.of(1L))).join();
         assertEquals(List.of(rig.service().round(ROOM, 0).orElseThrow()), heard);
-    }
-
-    @Test
-    void anOwnerIsNotifiedOfADisplacedChannel() {
-        rig.harness.advanceTo(1);
-        owner.submit(new CreateChannel("attic", rules(1, 0))).join();
-        for (int i = 1; i < FusionLimits.CHANNEL_LEASES.places(); i++) {
-            client(ServiceHarness.identity("owner " + i % 8))
-                    .submit(new CreateChannel("channel-" + i, rules(1, 0)))
-                    .join();
-        }
-        List<String> removed = new ArrayList<>();
-        owner.on(ChannelRemoved.class, ChannelRemoved.subject(owner.id()), event -> removed.add(event.channel()));
-        rig.harness.advanceTo(1 + FusionLimits.CHANNEL_LEASES.graceMicros());
-        assertTrue(owner.submit(new CreateChannel(ROOM, rules(1, 0))).join().isDone());
-        assertEquals(List.of("attic"), removed);
     }
 
     @Test

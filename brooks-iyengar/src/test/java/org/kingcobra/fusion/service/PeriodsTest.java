@@ -122,7 +122,7 @@ class PeriodsTest {
         pass(6);
         assertEquals(
                 Optional.of(second(86_400)),
-                reader.call(new GetSummaries()).get(0).lastFused());
+                reader.call(new GetSummaries(List.of())).listed().get(0).lastFused());
     }
 
     @Test
@@ -226,7 +226,14 @@ class PeriodsTest {
                 retained(AlarmRaised.class));
         assertEquals(List.of(rig.config().sensor(1).id()), Lists.transform(rig.accused, SensorAccused::sensor));
         assertNotEquals(BRIDGE.id(), rig.accused.get(0).sensor());
-        assertEquals(1, rig.client(OUTSIDER).call(new GetSummaries()).get(0).alarmed());
+        assertEquals(
+                1,
+                rig.client(OUTSIDER)
+                        .call(new GetSummaries(List.of()))
+                        .listed()
+                        .get(0)
+                        .faults()
+                        .alarmed());
     }
 
     private <E> List<E> retained(Class<E> type) throws InterruptedException {
@@ -248,7 +255,7 @@ class PeriodsTest {
     void theLargestChannelClosesOverdueRoundsOneByOneAndAReaderCatchesUpBeyondItsKeptResults()
             throws InterruptedException {
         rig = started(FusionService.SENSORS_PER_CHANNEL_MAX, 511);
-        int rounds = rig.config().rules().keptResultsMax() + 1;
+        int rounds = FusionLimits.keptResultsMax(FusionService.SENSORS_PER_CHANNEL_MAX, 1) + 1;
         for (int round = 0; round < rounds; round++) {
             pass(1);
             send(

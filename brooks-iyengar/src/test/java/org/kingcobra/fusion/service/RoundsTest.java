@@ -193,7 +193,7 @@ class RoundsTest {
     @Test
     void theHistoryIsBoundedAndForgottenRoundsStayClosed() {
         FusionRig rig = FusionRig.of(1, 0);
-        int rounds = FusionLimits.keptResultsMax(1) + 1;
+        int rounds = FusionLimits.keptResultsMax(1, 1) + 1;
         for (long first = 0; first < rounds; first += 200) {
             rig.execute(
                     OWNER,

@@ -1,6 +1,7 @@
 package org.kingcobra.fusion.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
@@ -14,12 +15,21 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.SensorFault;
+import org.kingcobra.fusion.service.ChannelSummary.Condition;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.fusion.service.FusionRequests.GetRound;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.fusion.service.FusionRequests.IncludeSensor;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.SetHalfWidth;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 
 /** Sensors S1, S2, ... that send a value in tenths each minute. */
@@ -94,6 +104,85 @@ class ValuesTest {
             round("60000", "61000", "84000");
         }
         assertEquals(List.of(2), round("400", "410", "560").watch().alarmed());
+    }
+
+    @Test
+    void anExcludedSensorIsNeitherFusedNorAwaitedUntilTheOwnerIncludesIt() {
+        create(rules(5, 1, "0.5"));
+        send("20.4");
+        owner.call(new ExcludeSensor(ROOM, "S1"));
+        assertEquals(
+                FusionStatus.SENSOR_EXCLUDED,
+                send("20.4", "20", "20", "20", "35").get(0));
+        ClosedRound round = owner.call(new GetLatest(ROOM, 1, Optional.empty())).get(0);
+        assertEquals(new ClosedRound.Watch(List.of(), List.of(), List.of(), List.of(0), false, false), round.watch());
+        assertEquals(
+                List.of(new Accused(4, SensorFault.DISJOINT_FROM_REGIONS)),
+                round.result().accused());
+        assertEquals(rig.published().get(0), owner.call(new GetRound(ROOM, round.round())));
+        round();
+        owner.call(new IncludeSensor(ROOM, "S1"));
+        assertEquals(5, ((Fused) round("20", "20", "20", "20", "20").result()).present());
+    }
+
+    @Test
+    void anExclusionEndsTheAlarmAndTwoRemainingSensorsMustAgree() {
+        create(rules(3, 1, "0.5"));
+        for (int minute = 0; minute < 4; minute++) {
+            round("20", "20", "35");
+        }
+        assertEquals(Condition.ACCUSED, summary().condition());
+        owner.call(new ExcludeSensor(ROOM, "S3"));
+        assertEquals(0, summary().faults().alarmed());
+        assertTrue(summary().isDetectionOff());
+        assertEquals(Outcome.FUSED, round("20", "20.5").result().outcome());
+        assertEquals(Outcome.NO_QUORUM, round("20", "35", "35").result().outcome());
+    }
+
+    @Test
+    void anExclusionOutlastsNewRulesAndLeavesASensor() {
+        create(rules(2, 0, "0.5"));
+        owner.call(new ExcludeSensor(ROOM, "S1"));
+        assertTrue(rig.execute(OWNER, new ExcludeSensor(ROOM, "S2")).is(FusionStatus.NO_SENSOR_LEFT));
+        assertTrue(rig.execute(OWNER, new ReconfigureChannel(ROOM, rules(1, 0, "1")))
+                .is(FusionStatus.NO_SENSOR_LEFT));
+        assertTrue(rig.execute(OWNER, new ExcludeSensor(ROOM, "S9")).is(FusionStatus.UNKNOWN_SENSOR));
+        rig.reconfigure(rules(3, 1, "1"));
+        owner.call(new SetHalfWidth(ROOM, HalfWidth.parse("2")));
+        assertEquals(List.of(0), round("20", "20", "20").watch().excluded());
+    }
+
+    @Test
+    void aNewHalfWidthEndsTheAlarmsAndLosesNoReading() {
+        create(rules(3, 1, "0.5"));
+        for (int minute = 0; minute < 4; minute++) {
+            round("20", "20", "22");
+        }
+        send("20");
+        owner.call(new SetHalfWidth(ROOM, HalfWidth.parse("10%")));
+        assertEquals(0, summary().faults().alarmed());
+        ClosedRound round = round(LOST, "20", "22");
+        assertEquals(rig.config().epoch(), round.epoch());
+        assertEquals(3, ((Fused) round.result()).present());
+        assertEquals(List.of(), round.result().accused());
+        assertTrue(rig.execute(OWNER, new SetHalfWidth(ROOM, HalfWidth.parse("0.01")))
+                .is(FusionStatus.HALF_WIDTH_OUT_OF_RANGE));
+    }
+
+    @Test
+    void detectionIsOffWhileOneOfSevenSensorsWithATauOfThreeIsSilent() {
+        create(rules(7, 3, "0.5"));
+        for (int minute = 0; minute < SensorRecord.SILENT_ROUNDS; minute++) {
+            assertFalse(summary().isDetectionOff());
+            assertTrue(round("20", "20", "20", "20", "20", "85").watch().isDetectionOff());
+        }
+        assertTrue(summary().isDetectionOff());
+        round("20", "20", "20", "20", "20", "85", "20");
+        assertFalse(summary().isDetectionOff());
+    }
+
+    private ChannelSummary summary() {
+        return owner.call(new GetSensors(ROOM)).summary();
     }
 
     @Test

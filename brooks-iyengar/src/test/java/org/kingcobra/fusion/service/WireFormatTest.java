@@ -20,15 +20,19 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.GetReading;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.IncludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.SetHalfWidth;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
@@ -65,6 +69,9 @@ class WireFormatTest {
         commands.put(
                 "get-evidence",
                 NamedRequest.payloadOf(new GetEvidence(ROOM, sensor(1).id())));
+        commands.put("half-width", NamedRequest.payloadOf(new SetHalfWidth(ROOM, HalfWidth.parse("0.5+2%"))));
+        commands.put("exclude", NamedRequest.payloadOf(new ExcludeSensor(ROOM, "S1")));
+        commands.put("include", NamedRequest.payloadOf(new IncludeSensor(ROOM, "S1")));
         commands.put("delete", NamedRequest.payloadOf(new DeleteChannel(ROOM)));
         SignedReading told =
                 SignedReading.of(sensor(1), ServiceHarness.groupId(), OWNER.id(), config, new Reading(300, -27, 67));
@@ -91,11 +98,12 @@ class WireFormatTest {
     @Test
     void statusesKeepTheirNamesAndPositions() {
         assertEquals(
-                "[ACCEPTED, UNKNOWN_CHANNEL, CHANNEL_EXISTS, NOT_THE_OWNER, TOO_MANY_CHANNELS, NO_PLACE_FOR_A_CHANNEL, "
+                "[ACCEPTED, UNKNOWN_CHANNEL, CHANNEL_EXISTS, NOT_THE_OWNER, "
                         + "UNKNOWN_SENSOR, SIGNED_UNDER_OTHER_RULES, ROUND_CLOSED, ROUND_TOO_FAR_AHEAD, DUPLICATE, "
                         + "BEYOND_THE_LIMITS, FIRST_READING_STANDS, ROUND_STILL_OPEN, ROUND_FORGOTTEN, "
                         + "SIGNED_TO_SOMEBODY_ELSE, NOTHING_TO_COMPARE, READINGS_AGREE, SIGNATURE_DOES_NOT_VERIFY, "
-                        + "NOT_THE_SENSORS_KEY, OTHER_UNIT, TAKES_NO_VALUES, PERIOD_IS_FIXED, HOLD_NEEDS_A_BRIDGE]",
+                        + "NOT_THE_SENSORS_KEY, OTHER_UNIT, TAKES_NO_VALUES, PERIOD_IS_FIXED, HOLD_NEEDS_A_BRIDGE, "
+                        + "SENSOR_EXCLUDED, NO_SENSOR_LEFT, HALF_WIDTH_OUT_OF_RANGE]",
                 Arrays.toString(FusionStatus.values()));
     }
 }

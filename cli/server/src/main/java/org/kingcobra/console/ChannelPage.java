@@ -48,8 +48,7 @@ final class ChannelPage {
                                         "Sensors",
                                         "The bar is a sensor's score, which raises an alarm when it is full. The premise is that "
                                                 + ContractScore.premise(channel.sensors()
-                                                        .config()
-                                                        .rules()
+                                                        .summary()
                                                         .tau()) + ".",
                                         Html.of(
                                                 "<div class='card'>{}</div>",
@@ -83,9 +82,9 @@ final class ChannelPage {
                                         "half-width {} <bdi>{}</bdi>",
                                         half.toString(),
                                         rules.unit().name()))),
-                health.warnings().stream()
-                        .filter(warning -> warning.kind() == ServiceWarning.Kind.STALE_CHANNEL
-                                && warning.subject().equals(config.channel()))
+                Optional.of(channel.sensors().summary())
+                        .filter(health::isStale)
+                        .map(health::stale)
                         .map(warning -> Html.of(
                                 "<p class='warning'><span><b>This channel is stale:</b> {}. {}</span></p>",
                                 warning.reason(),
@@ -104,8 +103,7 @@ final class ChannelPage {
         return new Section(
                 "results",
                 "Results",
-                "Newest first. The channel keeps " + Html.number(rules.keptResultsMax())
-                        + ". A round without a reading has no result.",
+                "Newest first. The channel keeps only its newer results. A round without a reading has no result.",
                 channel.rounds().isEmpty()
                         ? Html.none("There is no result to show.")
                         : Html.folded(

@@ -165,8 +165,8 @@ public final class ConsolePage {
                                 .map(state -> new CaseSection(state, names).section()),
                         new VerdictSection(snapshot, names, isLive).section(),
                         health.channels()
-                                .filter(all -> !all.isEmpty())
-                                .map(all -> new SensorSection(health, names).section(all, snapshot.channels())),
+                                .filter(all -> all.total() > 0)
+                                .map(all -> new SensorSection(health, names).section(snapshot.channels())),
                         court.filter(state -> !state.tree().isEmpty())
                                 .map(state -> new TreeSection(state, names).section()),
                         snapshot.money()

@@ -170,11 +170,11 @@ public final class ConsoleReader {
                 : Merit.of(citations, citing, now.toEpochMilli()).ranking();
     }
 
-    /** The channels of named owners come first, and among them those with an alarm. */
+    /** The channels of services and named owners come first, and among them those with an alarm. */
     private List<ChannelState> readChannels(ServiceHealth health) {
-        return health.channels().orElse(List.of()).stream()
-                .sorted(Comparator.comparing((ChannelSummary channel) -> !names.containsKey(channel.owner()))
-                        .thenComparing(channel -> channel.alarmed() == 0))
+        return health.listedChannels().stream()
+                .sorted(Comparator.comparing((ChannelSummary channel) -> ServiceWarning.Owner.of(channel, names))
+                        .thenComparing(ChannelSummary::condition))
                 .limit(CHANNELS_MAX)
                 .flatMap(channel ->
                         ChannelState.read(client, new GetLatest(channel.channel(), ROUNDS_SHOWN, Optional.empty()))

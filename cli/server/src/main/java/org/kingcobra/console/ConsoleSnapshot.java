@@ -33,7 +33,7 @@ import org.kingcobra.mac.Supply;
  * @param readAt by the reader's clock; empty if the group has not answered yet
  * @param status each replica's own report
  * @param court empty if the group has no court
- * @param channels the {@value ConsoleReader#CHANNELS_MAX} that matter most; {@code health} lists all
+ * @param channels the {@value ConsoleReader#CHANNELS_MAX} that matter most; {@code health} lists more
  * @param money empty if the group has no ledger
  * @param parties empty in a group of one owner
  */

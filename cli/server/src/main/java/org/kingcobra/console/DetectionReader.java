@@ -1,16 +1,13 @@
 package org.kingcobra.console;
 
-import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Multiset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ServiceWarning.Kind;
@@ -21,23 +18,21 @@ import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ChannelSummary;
-import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.ChannelSummary.Condition;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
-import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.SensorRecord;
 
 /**
  * Finds the sensors and keys that fusion and the court have detected, in one pass.
  *
- * <p>Anybody can create channels and get free keys suspended, so the work for those is limited. No limit applies to members, named
- * keys and the channels of named owners. Therefore no client can hide one of these.
+ * <p>Anybody can create channels and get free keys suspended, so the work for those is limited. No limit applies to members and
+ * named keys, and the channels of services and named owners have their own places in the overview. Therefore no client can hide one of these.
  */
 final class DetectionReader {
-    /** A sensor is silent if so many of the newest rounds have closed without it. */
-    static final int SILENT_ROUNDS = 5;
+    /** The most sensors that are read in the channels of unknown clients. */
+    private static final int OTHER_SENSORS_MAX = 16_384;
 
-    static final int OTHER_CHANNELS_MAX = 16;
     static final int SUSPENDED_KEYS_MAX = 2 * CourtLimits.LISTED_MEMBERS;
 
     private final QuerySource source;
@@ -56,20 +51,25 @@ final class DetectionReader {
 
     static List<ServiceWarning> read(QuerySource source, ServiceHealth overview) {
         DetectionReader reader = new DetectionReader(source, overview);
-        overview.channels().ifPresent(reader::readChannels);
+        reader.readChannels();
         overview.members().ifPresent(reader::readCourt);
         return List.copyOf(reader.found);
     }
 
-    private void readChannels(List<ChannelSummary> channels) {
-        int others = 0;
+    /** A healthy channel of a named key is read too, because it names the sensors that the court still holds. */
+    private void readChannels() {
+        int otherSensors = 0;
         for (ChannelSummary channel : ImmutableList.sortedCopyOf(
-                Comparator.comparing((ChannelSummary each) -> each.alarmed() == 0), channels)) {
-            Owner owner = Owner.of(channel.owner(), overview.names());
-            if (owner == Owner.NAMED || others++ < OTHER_CHANNELS_MAX) {
+                Comparator.comparing(ChannelSummary::condition), overview.listedChannels())) {
+            if (channel.condition() == Condition.HEALTHY && !overview.names().containsKey(channel.owner())) {
+                continue;
+            }
+            Owner owner = Owner.of(channel, overview.names());
+            otherSensors += owner == Owner.NAMED ? 0 : channel.sensors();
+            if (owner == Owner.NAMED || otherSensors <= OTHER_SENSORS_MAX) {
                 Lookups.findIn(source, new GetSensors(channel.channel()))
                         .ifPresent(sensors -> addSensors(sensors, owner));
-            } else if (channel.alarmed() > 0) {
+            } else if (channel.faults().alarmed() > 0) {
                 addSensor(
                         Kind.ALARMED_SENSOR,
                         channel.channel() + "/*",
@@ -81,12 +81,11 @@ final class DetectionReader {
     }
 
     private void addSensors(ChannelSensors channel, Owner owner) {
-        Multiset<Integer> silentRounds = silentRounds(channel.config());
         for (int index = 0; index < channel.records().size(); index++) {
             SensorRecord record = channel.records().get(index);
             String name = channel.config().channel() + "/"
                     + channel.config().sensor(index).name();
-            if (owner == Owner.NAMED
+            if (overview.names().containsKey(channel.config().owner())
                     && record.counts().alarms() + record.counts().equivocations() > 0) {
                 names.putIfAbsent(channel.config().sensor(index).id(), name);
             }
@@ -105,13 +104,13 @@ final class DetectionReader {
                         owner,
                         Optional.of(EvidenceClass.STATISTICAL),
                         Verdict.FALSE_READINGS);
-            } else if (silentRounds.count(index) == SILENT_ROUNDS) {
+            } else if (record.isSilent()) {
                 addSensor(
                         Kind.SILENT_SENSOR,
                         name,
                         owner,
                         Optional.empty(),
-                        "no usable reading in the last " + SILENT_ROUNDS + " rounds");
+                        "no usable reading in the last " + SensorRecord.SILENT_ROUNDS + " rounds");
             } else if (record.drift().isDrifting()) {
                 addSensor(
                         Kind.DRIFTING_SENSOR,
@@ -121,16 +120,6 @@ final class DetectionReader {
                         "its readings are biased in one direction");
             }
         }
-    }
-
-    /** Rounds of earlier rules do not count, because the sensors may have had other indexes. */
-    private Multiset<Integer> silentRounds(FusionConfig channel) {
-        return Lookups.findIn(source, new GetLatest(channel.channel(), SILENT_ROUNDS, Optional.empty()))
-                .orElse(List.of())
-                .stream()
-                .filter(round -> round.epoch() == channel.epoch())
-                .flatMap(round -> round.watch().silent().stream())
-                .collect(Collectors.toCollection(HashMultiset::create));
     }
 
     private void addSensor(Kind kind, String name, Owner owner, Optional<EvidenceClass> evidence, String reason) {

@@ -12,6 +12,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
@@ -34,7 +36,7 @@ final class SearchPage {
 
     Detail read(String query) {
         String text = query.toLowerCase(Locale.ROOT);
-        List<Html> hits = Streams.concat(numbered(text), keys(text, true), channels(text), keys(text, false))
+        List<Html> hits = Streams.concat(numbered(text), keys(text, true), channels(query), keys(text, false))
                 .limit(HITS_MAX + 1L)
                 .toList();
         return new Detail(
@@ -101,13 +103,25 @@ final class SearchPage {
                 .map(key -> hit("key", KeyNames.path(key), names.unlinked(key)));
     }
 
-    private Stream<Html> channels(String text) {
-        return snapshot.health().channels().orElse(List.of()).stream()
-                .filter(channel -> channel.channel().toLowerCase(Locale.ROOT).contains(text))
+    /** The overview lists only some of many channels, so the query is also tried as a full name. */
+    private Stream<Html> channels(String query) {
+        String text = query.toLowerCase(Locale.ROOT);
+        return Stream.concat(
+                        Lookups.find(client, new GetSensors(query)).map(ChannelSensors::summary).stream(),
+                        snapshot.health().listedChannels().stream()
+                                .filter(channel -> !channel.channel().equals(query)
+                                        && channel.channel()
+                                                .toLowerCase(Locale.ROOT)
+                                                .contains(text)))
                 .map(channel -> hit(
                         "channel",
                         ChannelPage.path(channel.channel()),
-                        Html.of("{} of {}", Html.quoted(channel.channel()), names.unlinked(channel.owner()))));
+                        Html.of(
+                                "{} of {}",
+                                Html.quoted(channel.channel()),
+                                channel.service()
+                                        .map(name -> Html.of("the service {}", name))
+                                        .orElseGet(() -> names.unlinked(channel.owner())))));
     }
 
     private static Html hit(String kind, String path, Html label) {

@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -35,19 +36,27 @@ final class SensorSection {
         this.names = names;
     }
 
-    Section section(List<ChannelSummary> all, List<ChannelState> charted) {
+    Section section(List<ChannelState> charted) {
+        List<ChannelSummary> all = ImmutableList.sortedCopyOf(
+                Comparator.comparing(channel -> !health.needsAttention(channel)), health.listedChannels());
         return new Section(
                 "sensors",
                 "Sensors",
-                "An alarm silences a sensor in its channel until its score is 0 again. Only alarms in the authority's"
-                        + " channels reach the court.",
+                "An alarm names a sensor until its score is 0 again, and only the channel's owner excludes it. Only alarms in"
+                        + " the authority's channels reach the court.",
                 Html.of(
                         "<div class='channels'>{}</div>{}",
                         charted.stream().map(this::card),
                         Html.when(
                                 all.size() > charted.size(),
-                                "<h3>All channels <span>{}</span></h3>{}",
-                                all.size(),
+                                "<h3>{} <span>{}</span></h3>{}",
+                                all.size() < health.channelCount()
+                                        ? "Channels that most need attention"
+                                        : "All channels",
+                                all.size()
+                                        + (all.size() < health.channelCount()
+                                                ? " of " + Html.number(health.channelCount())
+                                                : ""),
                                 table(all))));
     }
 
@@ -61,37 +70,43 @@ final class SensorSection {
                 .map(FusionConfig::channel)
                 .toList();
         return health.channels()
-                .map(all -> all.stream()
+                .map(all -> all.listed().stream()
                         .filter(channel -> channel.owner().equals(key) || fed.contains(channel.channel()))
                         .toList())
                 .filter(own -> !own.isEmpty())
                 .map(own -> new Section(
                         "channels",
                         "Channels",
-                        "The channels that this key owns, and those in the overview's charts that it feeds.",
+                        "The channels of the overview that this key owns, and those in its charts that it feeds.",
                         table(own)));
     }
 
     private Html table(List<ChannelSummary> channels) {
         List<List<Object>> rows = channels.stream()
                 .map(channel -> List.<Object>of(
-                        title(channel.channel()),
-                        names.of(channel.owner()),
+                        title(channel),
+                        owner(channel.service(), channel.owner()),
                         channel.lastFused()
                                 .map(at -> Html.age(at, health.now()))
                                 .orElse("none"),
-                        channel.sensors() + (channel.alarmed() > 0 ? ", " + channel.alarmed() + " alarmed" : "")))
+                        channel.sensors()
+                                + (channel.faults().alarmed() > 0
+                                        ? ", " + channel.faults().alarmed() + " alarmed"
+                                        : "")))
                 .toList();
         return Html.folded("channels-more", rows, SHOWN, some -> Html.table(COLUMNS, some));
     }
 
-    private Html title(String name) {
-        boolean isStale = health.channels().orElse(List.of()).stream()
-                .anyMatch(channel -> channel.channel().equals(name) && health.isStale(channel));
+    private Html title(ChannelSummary channel) {
         return Html.of(
-                "{}{}",
-                names.link(ChannelPage.path(name), name),
-                Html.when(isStale, " <b class='badge attention'>stale</b>"));
+                "{}{}{}",
+                names.link(ChannelPage.path(channel.channel()), channel.channel()),
+                Html.when(health.isStale(channel), " <b class='badge attention'>stale</b>"),
+                Html.when(channel.isDetectionOff(), " <b class='badge attention'>detection off</b>"));
+    }
+
+    private Html owner(Optional<String> service, ClientId key) {
+        return service.map(name -> Html.of("the service {}", name)).orElseGet(() -> names.of(key));
     }
 
     private Html card(ChannelState channel) {
@@ -99,7 +114,7 @@ final class SensorSection {
         return Html.of(
                 "<div class='card channel' id='channel-{}'><div><h3>{}</h3><small>{}</small>{}</div><div>{}</div></div>\n",
                 config.channel(),
-                title(config.channel()),
+                title(channel.sensors().summary()),
                 setting(config),
                 values(channel),
                 sensors(channel, SHOWN, SENSORS_MAX));
@@ -110,7 +125,7 @@ final class SensorSection {
                 "{}, of which {} may be faulty; owner {}",
                 Html.count(config.rules().sensors().size(), "sensor"),
                 config.rules().tau(),
-                names.of(config.owner()));
+                owner(config.service(), config.owner()));
     }
 
     Html sensors(ChannelState channel, int shown, int most) {
@@ -122,7 +137,10 @@ final class SensorSection {
                                 index -> !records.get(index).contract().isAlarmed())
                         .thenComparing(index -> -records.get(index).contract().score()))
                 .limit(most)
-                .map(index -> sensor(config.sensor(index), records.get(index)))
+                .map(index -> sensor(
+                        config.sensor(index),
+                        records.get(index),
+                        channel.sensors().excluded().contains(index)))
                 .toList();
         return Html.of(
                 "{}{}{}",
@@ -137,13 +155,14 @@ final class SensorSection {
                 Html.when(records.size() > most, "<small>These are the {} highest scores.</small>", most));
     }
 
-    private Html sensor(Sensor sensor, SensorRecord record) {
+    private Html sensor(Sensor sensor, SensorRecord record, boolean isExcluded) {
         SensorRecord.Counts counts = record.counts();
         return Html.of(
-                "<li><span>{}{}{}</span>{}<small>missed {} of {}{}</small></li>",
+                "<li><span>{}{}{}{}</span>{}<small>missed {} of {}{}</small></li>",
                 names.of(sensor.id(), sensor.name()),
                 Html.when(counts.equivocations() > 0, " <span class='badge kind proof'>signed twice</span>"),
                 Html.when(record.contract().isAlarmed(), " <span class='badge kind statistics'>alarm</span>"),
+                Html.when(isExcluded, " <span class='badge'>excluded</span>"),
                 Html.bar("statistics", record.contract().score(), ContractScore.TEST.alarmScore()),
                 Html.number(counts.broken()),
                 Html.number(counts.compared()),
@@ -197,7 +216,7 @@ final class SensorSection {
                 "Value and bounds" + (unit.name().isEmpty() ? "" : " in " + unit.name()),
                 points,
                 rules.closeRule().hasPeriod()
-                        ? rules.closeRule().period().multipliedBy(ServiceHealth.MISSED_ROUNDS)
+                        ? rules.closeRule().period().multipliedBy(ChannelSummary.MISSED_ROUNDS)
                         : ChronoUnit.YEARS.getDuration());
     }
 }

@@ -1,5 +1,10 @@
 package org.kingcobra.console;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,8 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
@@ -20,8 +27,9 @@ import org.kingcobra.court.CourtCommands.ListMembers;
 import org.kingcobra.court.CourtCommands.LookUpRules;
 import org.kingcobra.court.CourtLimits;
 import org.kingcobra.court.MemberRecord;
-import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelSummary;
+import org.kingcobra.fusion.service.ChannelSummary.Condition;
+import org.kingcobra.fusion.service.FusionRequests.ChannelOverview;
 import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
 import org.kingcobra.request.MarketCommands.ListTypes;
 import org.kingcobra.request.MarketCommands.TypeSupply;
@@ -31,18 +39,24 @@ import org.kingcobra.request.MarketLimits;
  * The one rule for the warnings of the console, a replica's metrics and {@code kingcobra status}, with the facts that it needs.
  *
  * @param names the operator's names for keys
- * @param channels empty if the group has no fusion service
+ * @param channels those that most need attention; empty if the group has no fusion service
  * @param members empty if the group has no court
  * @param detections the warnings on single sensors, and on keys that the court has detected
  */
 public record ServiceHealth(
         Instant now,
         Map<ClientId, String> names,
-        Optional<List<ChannelSummary>> channels,
+        Optional<ChannelOverview> channels,
         List<TypeSupply> types,
         Optional<List<MemberRecord>> members,
         List<ServiceWarning> detections) {
-    static final int MISSED_ROUNDS = 3;
+    private static final Set<Kind> FUSION_KINDS = Sets.immutableEnumSet(
+            Kind.STALE_CHANNEL,
+            Kind.EQUIVOCATING_SENSOR,
+            Kind.ALARMED_SENSOR,
+            Kind.SILENT_SENSOR,
+            Kind.DRIFTING_SENSOR,
+            Kind.DETECTION_OFF);
 
     /** Rounds close by agreed time, which is behind the reader's clock. */
     private static final Duration CLOCK_SLACK = Duration.ofSeconds(10);
@@ -73,7 +87,7 @@ public record ServiceHealth(
         return new ServiceHealth(
                 now,
                 names,
-                Lookups.findIn(source, new GetSummaries()),
+                readChannels(source, names),
                 Lookups.pages(
                         source,
                         MarketLimits.LISTED_TYPES,
@@ -88,6 +102,40 @@ public record ServiceHealth(
                 List.of());
     }
 
+    private static Optional<ChannelOverview> readChannels(QuerySource source, Map<ClientId, String> names) {
+        List<List<ClientId>> parts = Lists.partition(List.copyOf(names.keySet()), GetSummaries.OWNERS_MAX);
+        return (parts.isEmpty() ? Stream.of(List.<ClientId>of()) : parts.stream())
+                .flatMap(owners -> Lookups.findIn(source, new GetSummaries(owners)).stream())
+                .reduce((one, other) -> {
+                    Map<String, ChannelSummary> byName = new TreeMap<>();
+                    Iterables.concat(one.listed(), other.listed()).forEach(each -> byName.put(each.channel(), each));
+                    return new ChannelOverview(other.total(), List.copyOf(byName.values()));
+                });
+    }
+
+    List<ChannelSummary> listedChannels() {
+        return channels.map(ChannelOverview::listed).orElse(List.of());
+    }
+
+    /** Whether channels of some condition fill their list, so that further ones may have warnings. */
+    private boolean mayOmitChannels() {
+        Multiset<Condition> troubled = listedChannels().stream()
+                .filter(this::needsAttention)
+                .map(ChannelSummary::condition)
+                .collect(Collectors.toCollection(HashMultiset::create));
+        return listedChannels().size() < channelCount()
+                && troubled.entrySet().stream()
+                        .anyMatch(each -> each.getCount() >= ChannelOverview.LISTED_PER_CONDITION);
+    }
+
+    int channelCount() {
+        return channels.map(ChannelOverview::total).orElse(0);
+    }
+
+    boolean needsAttention(ChannelSummary channel) {
+        return channel.condition() != Condition.HEALTHY || isStale(channel);
+    }
+
     /** All warnings. Those on the subjects of named owners come first. */
     public List<ServiceWarning> warnings() {
         Set<ClientId> good = members.orElse(List.of()).stream()
@@ -97,9 +145,10 @@ public record ServiceHealth(
         Predicate<ClientId> maySell = key -> members.isEmpty() || good.contains(key);
         return Streams.concat(
                         detections.stream(),
-                        channels.orElse(List.of()).stream()
-                                .filter(this::isStale)
-                                .map(this::stale),
+                        listedChannels().stream().filter(this::isStale).map(this::stale),
+                        listedChannels().stream()
+                                .filter(ChannelSummary::isDetectionOff)
+                                .map(this::undetected),
                         types.stream()
                                 .filter(type -> type.providers().stream().noneMatch(maySell))
                                 .map(this::unsold),
@@ -138,37 +187,47 @@ public record ServiceHealth(
                 .count();
         String are = count == 1 ? " is" : " are";
         String of = Html.number(count) + " of ";
-        return switch (kind) {
-            case STALE_CHANNEL -> of + Html.count(channels.orElse(List.of()).size(), "channel") + are + " stale";
-            case TYPE_WITHOUT_SELLERS -> of + Html.count(types.size(), "type") + are + " without sellers";
-            case SILENT_ARBITER -> of + Html.count(arbiters, "arbiter") + are + " silent";
-            case SUSPENDED_KEY -> Html.count(count, "key") + are + " suspended";
-            case ALARMED_MEMBER -> Html.count(count, "alarm") + are + " raised against members";
-            case EQUIVOCATING_SENSOR -> Html.count(count, "sensor") + " signed two readings for one round";
-            case ALARMED_SENSOR -> Html.count(count, "sensor") + are + " alarmed";
-            case SILENT_SENSOR -> Html.count(count, "sensor") + are + " silent";
-            case DRIFTING_SENSOR -> Html.count(count, "sensor") + are + " drifting";
-        };
+        String atLeast = FUSION_KINDS.contains(kind) && mayOmitChannels() ? "At least " : "";
+        return atLeast
+                + switch (kind) {
+                    case STALE_CHANNEL -> of + Html.count(channelCount(), "channel") + are + " stale";
+                    case TYPE_WITHOUT_SELLERS -> of + Html.count(types.size(), "type") + are + " without sellers";
+                    case SILENT_ARBITER -> of + Html.count(arbiters, "arbiter") + are + " silent";
+                    case SUSPENDED_KEY -> Html.count(count, "key") + are + " suspended";
+                    case ALARMED_MEMBER -> Html.count(count, "alarm") + are + " raised against members";
+                    case EQUIVOCATING_SENSOR -> Html.count(count, "sensor") + " signed two readings for one round";
+                    case ALARMED_SENSOR -> Html.count(count, "sensor") + are + " alarmed";
+                    case SILENT_SENSOR -> Html.count(count, "sensor") + are + " silent";
+                    case DRIFTING_SENSOR -> Html.count(count, "sensor") + are + " drifting";
+                    case DETECTION_OFF ->
+                        Html.count(count, "channel") + (count == 1 ? " has" : " have") + " detection off";
+                };
     }
 
     /** Whether three rounds in a row were due, and none has a value. A channel without a period is never stale. */
     boolean isStale(ChannelSummary channel) {
-        ChannelRules.CloseRule rule = channel.closeRule();
-        Instant last =
-                channel.lastFused().filter(channel.configured()::isBefore).orElse(channel.configured());
-        return rule.hasPeriod()
-                && now.isAfter(rule.dueAt(rule.roundAt(last) + MISSED_ROUNDS).plus(CLOCK_SLACK));
+        return channel.staleAt().filter(at -> now.isAfter(at.plus(CLOCK_SLACK))).isPresent();
     }
 
-    private ServiceWarning stale(ChannelSummary channel) {
+    private ServiceWarning undetected(ChannelSummary channel) {
+        return new ServiceWarning(
+                Kind.DETECTION_OFF,
+                channel.channel(),
+                channel.channel(),
+                Owner.of(channel, names),
+                Optional.empty(),
+                "too few sensors report, so a false reading raises no alarm");
+    }
+
+    ServiceWarning stale(ChannelSummary channel) {
         return new ServiceWarning(
                 Kind.STALE_CHANNEL,
                 channel.channel(),
                 channel.channel(),
-                Owner.of(channel.owner(), names),
+                Owner.of(channel, names),
                 Optional.empty(),
                 channel.lastFused().map(at -> "last value " + Html.age(at, now)).orElse("no value yet")
-                        + (channel.alarmed() > channel.tau() ? "; more than tau sensors are alarmed" : ""));
+                        + (channel.faults().alarmed() > channel.tau() ? "; more than tau sensors are alarmed" : ""));
     }
 
     private ServiceWarning unsold(TypeSupply type) {

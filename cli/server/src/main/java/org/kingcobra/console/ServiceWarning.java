@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.fusion.service.ChannelSummary;
 
 /**
  * A finding of the standard services that an operator should know, although the replicas are healthy.
@@ -24,9 +25,10 @@ public record ServiceWarning(
         SUSPENDED_KEY("See kingcobra client verdicts."),
         ALARMED_MEMBER("This alarm suspends nobody. See kingcobra client verdicts."),
         EQUIVOCATING_SENSOR("Remove the key from its channel."),
-        ALARMED_SENSOR("Its readings do not count: repair or replace the device."),
+        ALARMED_SENSOR("Its readings still count: repair the device, or let the channel's owner exclude it."),
         SILENT_SENSOR("Check the device and its bridge."),
-        DRIFTING_SENSOR("Check its calibration.");
+        DRIFTING_SENSOR("Check its calibration."),
+        DETECTION_OFF("An alarm needs readings of more than twice tau sensors: restore or add sensors.");
 
         private final String advice;
 
@@ -42,7 +44,7 @@ public record ServiceWarning(
 
     /** The kind of client that can cause a warning. Anybody can create keys, channels and types, so this decides how much attention it gets. */
     public enum Owner {
-        /** The operator has named the key, or the authority has enrolled it. */
+        /** The operator has named the key, the authority has enrolled it, or it stands for a service of the group. */
         NAMED,
         /** A member of the court, which has staked a bond. */
         BONDED,
@@ -50,6 +52,10 @@ public record ServiceWarning(
 
         static Owner of(ClientId key, Map<ClientId, String> names) {
             return names.containsKey(key) ? NAMED : OTHER;
+        }
+
+        static Owner of(ChannelSummary channel, Map<ClientId, String> names) {
+            return channel.service().isPresent() ? NAMED : of(channel.owner(), names);
         }
     }
 

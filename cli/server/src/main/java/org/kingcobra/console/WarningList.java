@@ -36,7 +36,7 @@ final class WarningList {
 
     private Html line(ServiceWarning warning) {
         Html subject = switch (warning.kind()) {
-            case STALE_CHANNEL -> names.link(ChannelPage.path(warning.subject()), warning.name());
+            case STALE_CHANNEL, DETECTION_OFF -> names.link(ChannelPage.path(warning.subject()), warning.name());
             case TYPE_WITHOUT_SELLERS -> Html.of("type {} {}", warning.subject(), Html.quoted(warning.name()));
             case SILENT_ARBITER -> names.of(KeyNames.parse(warning.subject()));
             default -> Html.of("{}", warning.name());

@@ -10,27 +10,29 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.client.Interpreter.Plan;
 import org.kingcobra.cli.client.Interpreter.RefusedException;
-import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
+import org.kingcobra.fusion.service.FusionRequests.IncludeSensor;
+import org.kingcobra.fusion.service.FusionRequests.SetHalfWidth;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.SensorValue;
@@ -49,10 +51,7 @@ record FusionVerbs(Client fusion, AddressBook names) {
                 HalfWidth.parse(words.get(3)),
                 tau,
                 sensors);
-        return new Plan(
-                NamedRequest.TAG,
-                NamedRequest.payloadOf(new CreateChannel(words.get(0), rules)),
-                "sensors=" + sensors.size() + " tau=" + tau);
+        return plan(new CreateChannel(words.get(0), rules), "sensors=" + sensors.size() + " tau=" + tau);
     }
 
     /** Reads {@code KEY}, {@code NAME=KEY} or {@code NAME,NAME@BRIDGE}. */
@@ -71,10 +70,24 @@ record FusionVerbs(Client fusion, AddressBook names) {
 
     Plan reading(List<String> words) {
         SensorValue value = SensorValue.of(words.get(1), decimal(words.get(2)));
-        return new Plan(
-                NamedRequest.TAG,
-                NamedRequest.payloadOf(new SubmitValues(words.get(0), List.of(value))),
-                "sensor=" + value.sensor());
+        return plan(new SubmitValues(words.get(0), List.of(value)), "sensor=" + value.sensor());
+    }
+
+    Plan exclude(List<String> words) {
+        return plan(new ExcludeSensor(words.get(0), words.get(1)), "excluded=" + SafeText.line(words.get(1)));
+    }
+
+    Plan include(List<String> words) {
+        return plan(new IncludeSensor(words.get(0), words.get(1)), "included=" + SafeText.line(words.get(1)));
+    }
+
+    Plan halfWidth(List<String> words) {
+        HalfWidth half = HalfWidth.parse(words.get(1));
+        return plan(new SetHalfWidth(words.get(0), half), "half-width=" + half);
+    }
+
+    private static Plan plan(Command<?> command, String text) {
+        return new Plan(NamedRequest.TAG, NamedRequest.payloadOf(command), text);
     }
 
     /** The status of a value that does not count. */
@@ -95,13 +108,12 @@ record FusionVerbs(Client fusion, AddressBook names) {
         if (round.epoch() != config.epoch()) {
             throw new RefusedException("FUSED_UNDER_OTHER_RULES the channel's unit and sensors may have changed since");
         }
-        LongFunction<String> decimal =
-                units -> config.rules().unit().decimal(units).toPlainString();
-        String values = round.result() instanceof FusionResult.Fused fused
-                ? " lo=" + decimal.apply(fused.bounds().lo()) + " hi="
-                        + decimal.apply(fused.bounds().hi()) + " estimate="
-                        + decimal.apply(fused.estimate().value())
-                : "";
+        String values = round.value()
+                .map(fused -> " lo=" + fused.lower().toPlainString() + " hi="
+                        + fused.upper().toPlainString() + " estimate="
+                        + fused.estimate().toPlainString())
+                .orElse("");
+        List<Integer> excluded = round.watch().excluded();
         String accused = round.result().accused().stream()
                 .map(one -> config.sensor(one.sensor()).name())
                 .collect(Collectors.joining(","));
@@ -109,7 +121,8 @@ record FusionVerbs(Client fusion, AddressBook names) {
         return Plan.answered("round=" + round.round() + " time=" + round.time() + " outcome="
                 + round.result().outcome() + values + " accused=" + accused + " alarmed="
                 + named(round.watch().alarmed(), config) + " silent="
-                + named(round.watch().silent(), config));
+                + named(round.watch().silent(), config)
+                + (excluded.isEmpty() ? "" : " excluded=" + named(excluded, config)));
     }
 
     private static String named(List<Integer> sensors, FusionConfig config) {
@@ -132,6 +145,7 @@ record FusionVerbs(Client fusion, AddressBook names) {
 
     private static <T> T value(Answer<T> answer) {
         return answer.value()
-                .orElseThrow(() -> new RefusedException(answer.status().name()));
+                .orElseThrow(() ->
+                        new RefusedException(Interpreter.reason(answer.status().name(), answer.explanation())));
     }
 }

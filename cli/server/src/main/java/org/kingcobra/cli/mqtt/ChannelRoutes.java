@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
 final class ChannelRoutes {
     private static final String NAME = "([\\w.:-]{1,64})";
 
+    /** A service's channel has the full name {@code SERVICE/NAME}. */
+    private static final String CHANNEL = "((?:[a-z0-9-]{1,64}/)??[\\w.:-]{1,64})";
+
     /** The key of the hold for sensors without their own. It is no legal name. */
     private static final String ALL = "";
 
@@ -45,12 +48,12 @@ final class ChannelRoutes {
     static List<ChannelRoutes> parse(List<String> channels, List<String> sensors, List<String> holds) {
         Map<String, ChannelRoutes> all = new LinkedHashMap<>();
         for (String text : channels) {
-            Matcher parts = match(text, NAME + "([=#].+|)", "--mqtt-channel NAME[=FILTER][#FIELD[#TIME]]");
+            Matcher parts = match(text, CHANNEL + "([=#].+|)", "--mqtt-channel NAME[=FILTER][#FIELD[#TIME]]");
             putOnce(all, parts.group(1), new ChannelRoutes(parts.group(1), parts.group(2)), text);
         }
         for (String text : sensors) {
             Matcher parts =
-                    match(text, NAME + "/" + NAME + "=(.+)", "--mqtt-sensor CHANNEL/SENSOR=TOPIC[#FIELD[#TIME]]");
+                    match(text, CHANNEL + "/" + NAME + "=(.+)", "--mqtt-sensor CHANNEL/SENSOR=TOPIC[#FIELD[#TIME]]");
             ChannelRoutes routes = all.computeIfAbsent(parts.group(1), name -> new ChannelRoutes(name, ""));
             Route route = Route.parse(parts.group(3));
             checkArgument(
@@ -63,16 +66,22 @@ final class ChannelRoutes {
         for (String text : holds) {
             Matcher parts = match(
                     text,
-                    NAME + "(?:/" + NAME + ")?=(\\d{1,9}[smh])(,mixed)?",
+                    CHANNEL + "(?:/" + NAME + ")?=(\\d{1,9}[smh])(,mixed)?",
                     "--mqtt-hold CHANNEL[/SENSOR]=AGE[,mixed], with an age such as 90s, 65m or 25h");
-            ChannelRoutes routes = all.get(parts.group(1));
+            String whole = text.substring(0, text.indexOf('='));
+            boolean isForChannel = all.containsKey(whole);
+            checkArgument(
+                    !isForChannel || parts.group(2) == null || !all.containsKey(parts.group(1)),
+                    "--mqtt-hold %s may name a channel or a sensor: run one bridge for each of the two channels",
+                    text);
+            ChannelRoutes routes = all.get(isForChannel ? whole : parts.group(1));
             if (routes == null) {
                 throw new IllegalArgumentException(
                         "--mqtt-hold " + text + " names no bridged channel: add --mqtt-channel");
             }
             putOnce(
                     routes.holds,
-                    parts.group(2) == null ? ALL : parts.group(2),
+                    isForChannel ? ALL : parts.group(2),
                     new Hold(Duration.parse("PT" + parts.group(3)), parts.group(4) != null),
                     text);
         }

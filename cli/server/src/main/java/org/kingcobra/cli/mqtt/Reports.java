@@ -12,8 +12,8 @@ import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.JsonOutput.Raw;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.service.AlarmRaised;
-import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusedValue;
 import org.kingcobra.fusion.service.FusionConfig;
 
 /** The JSON messages that the bridge publishes. Numbers are in the channel's physical unit, and sensors have their names. */
@@ -29,7 +29,9 @@ final class Reports {
             List<String> accused,
             List<String> alarmed,
             List<String> silent,
-            @Nullable Boolean tauOrWidthIsWrong) {}
+            @Nullable List<String> excluded,
+            @Nullable Boolean tauOrWidthIsWrong,
+            @Nullable Boolean detectionIsOff) {}
 
     private record AlarmJson(Instant time, List<String> sensors, String evidence, String premise) {}
 
@@ -37,15 +39,16 @@ final class Reports {
 
     /** @param config that of the round's epoch */
     static String fused(ClosedRound round, FusionConfig config) {
-        ChannelRules.Unit unit = config.rules().unit();
+        FusedValue value = round.value().orElse(null);
+        List<Integer> excluded = round.watch().excluded();
         FusionResult.Fused fused = round.result() instanceof FusionResult.Fused result ? result : null;
         return JsonOutput.of(new RoundJson(
                 round.time(),
                 round.result().outcome().name(),
-                fused == null ? null : plain(unit.decimal(fused.estimate().value())),
-                fused == null ? null : plain(unit.decimal(fused.bounds().lo())),
-                fused == null ? null : plain(unit.decimal(fused.bounds().hi())),
-                fused == null ? null : unit.name(),
+                value == null ? null : plain(value.estimate()),
+                value == null ? null : plain(value.lower()),
+                value == null ? null : plain(value.upper()),
+                value == null ? null : round.unit().name(),
                 fused == null ? null : fused.present(),
                 Lists.transform(
                         round.result().accused(),
@@ -54,7 +57,11 @@ final class Reports {
                         round.watch().alarmed(), one -> config.sensor(one).name()),
                 Lists.transform(
                         round.watch().silent(), one -> config.sensor(one).name()),
-                round.watch().tauOrWidthIsWrong() ? true : null));
+                excluded.isEmpty()
+                        ? null
+                        : Lists.transform(excluded, one -> config.sensor(one).name()),
+                round.watch().tauOrWidthIsWrong() ? true : null,
+                round.watch().isDetectionOff() ? true : null));
     }
 
     static String alarm(AlarmRaised alarm) {

@@ -176,10 +176,21 @@ class TextClientTest {
                 authority channel attic C 60 1 0 bob => INVALID expected a period such as .*
                 authority channel attic C 0s 1 0 bob => INVALID expected a period of at least .*
                 authority channel attic C 1h 0 0 bob => INVALID expected a half-width .*
-                authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"key":"bob","name":"b","bridged":false}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":2,"maxWidth":2},"estimator":"MEDIAN","closeRule":{"period":"1h","grace":"1m"},"firstRound":0}} => OK .*
-                bob#2 reading attic b 10 => FAILED BEYOND_THE_LIMITS
-                bob#2 reading attic b 10 => FAILED BEYOND_THE_LIMITS
+                authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"key":"bob","name":"b","bridged":false}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":2,"maxWidth":2},"estimator":"MEDIAN","closeRule":{"period":"1h","grace":"1m"},"firstRound":0,"halfWidth":{"absolute":1,"percent":0}}} => OK .*
+                bob#2 reading attic b 11 => FAILED BEYOND_THE_LIMITS
+                bob#2 reading attic b 11 => FAILED BEYOND_THE_LIMITS
                 bob call fusion.SubmitValues {"channel":"attic","values":[{"sensor":"b","value":5}]} => OK .*ROUND_CLOSED.*
+                authority channel cellar C 1h 0.5+2% 1 a,b,c@bob => OK sensors=3 tau=1
+                bob exclude cellar c => REFUSED NOT_THE_OWNER
+                authority exclude cellar c => OK excluded=c
+                bob reading cellar c 10 => FAILED SENSOR_EXCLUDED
+                authority half-width cellar 1+ => INVALID expected a half-width such as .*
+                authority half-width cellar 10% => OK half-width=10%
+                bob reading cellar a 10 => OK sensor=a
+                bob reading cellar b 10 => OK sensor=b
+                bob fuse cellar => OK .* lo=9 hi=11 estimate=10 accused= alarmed= silent= excluded=c
+                authority include cellar c => OK included=c
+                bob fuse garage => REFUSED UNKNOWN_CHANNEL no channel has this name: .*
                 """);
     }
 

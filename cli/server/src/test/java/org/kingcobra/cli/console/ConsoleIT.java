@@ -100,7 +100,8 @@ class ConsoleIT {
         await("a fused value", () -> {
             town.measure("hall", 2_150, 0);
             return town.client("alice")
-                    .call(new GetSummaries())
+                    .call(new GetSummaries(List.of()))
+                    .listed()
                     .get(0)
                     .lastFused()
                     .isPresent();

@@ -399,7 +399,7 @@ class AlertRulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1, KeySuspended@x MemberAlarmed@x SensorEquivocated@x SensorAlarmed@x SensorSilent@x SensorDrifts@x"
+        "1, KeySuspended@x MemberAlarmed@x SensorEquivocated@x SensorAlarmed@x SensorSilent@x SensorDrifts@x DetectionOff@x"
                 + " StaleChannel@x TypeWithoutSellers@x SilentArbiters@x",
         "4, ''"
     })

@@ -36,7 +36,7 @@ class HeldValuesTest {
 
     private static void assertAccusedWithoutAlarm(ClosedRound round) {
         assertEquals(3, round.result().accused().get(0).sensor());
-        assertEquals(new ClosedRound.Watch(List.of(), List.of(), List.of(), false), round.watch());
+        assertEquals(new ClosedRound.Watch(List.of(), List.of(), List.of(), List.of(), false, false), round.watch());
     }
 
     @Test

@@ -7,18 +7,18 @@ import java.util.List;
  * result may exclude the true value ({@code docs/explanation/fusion.md}, section 2). The library therefore bases no
  * decision on it.
  */
-public final class ScalarAlgorithms {
+final class ScalarAlgorithms {
     private ScalarAlgorithms() {}
 
     /** An interval and how many readings cover it. */
-    public record Overlap(Interval interval, int count) {}
+    record Overlap(Interval interval, int count) {}
 
     /**
      * The smallest interval covered by the most readings, often called Marzullo's algorithm; the shortest wins a tie,
      * then the leftmost. It needs no tau, and need not contain the true value. It throws an
      * {@link IllegalArgumentException} for an empty list.
      */
-    public static Overlap maxOverlap(List<Interval> readings) {
+    static Overlap maxOverlap(List<Interval> readings) {
         if (readings.isEmpty()) {
             throw new IllegalArgumentException("expected at least one value");
         }
