@@ -2,8 +2,6 @@ package org.kingcobra.fusion;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.PriorityQueue;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.AssumptionViolated;
 import org.kingcobra.fusion.FusionResult.Estimate;
@@ -73,28 +71,6 @@ public final class BrooksIyengar {
         FusionScratch scratch = new FusionScratch(parameters.sensors());
         FusionResult result = fuse(parameters, reports, estimator, scratch);
         return result.outcome() == Outcome.FUSED ? Optional.of(scratch.exactEstimate()) : Optional.empty();
-    }
-
-    /**
-     * How much wider every reading would have to be for a point to qualify, with half of it on each side. It is 0 or
-     * less if a point already qualifies, and empty if there are fewer than N - tau readings.
-     */
-    public static OptionalLong widthMissing(FusionParameters parameters, List<Interval> readings) {
-        int needed = parameters.needed();
-        PriorityQueue<Long> largestHighs = new PriorityQueue<>(needed + 1);
-        OptionalLong missing = OptionalLong.empty();
-        // Among the readings that have started, those that end last are the first to overlap.
-        for (Interval reading : readings.stream().sorted().toList()) {
-            largestHighs.add(reading.hi());
-            if (largestHighs.size() > needed) {
-                largestHighs.remove();
-            }
-            if (largestHighs.size() == needed) {
-                long gap = reading.lo() - largestHighs.element();
-                missing = OptionalLong.of(Math.min(gap, missing.orElse(gap)));
-            }
-        }
-        return missing;
     }
 
     private static Fused fused(FusionParameters parameters, Round round, Estimate estimate, FusionScratch scratch) {

@@ -122,27 +122,4 @@ class EstimatorErrorProperties {
         assertEquals(-1_699_895, Notation.fused(round, 1).estimate().value());
         assertEquals(Fraction.of(-1), Notation.exact(round, 1, Estimator.BOUNDS_MIDPOINT));
     }
-
-    @Property
-    void theMissingWidthIsTheLeastThatLetsTheRoundFuse(@ForAll("rounds") Witnesses round) {
-        // halved, so that some rounds fuse and some do not
-        List<Interval> readings = Samples.scaled(round.sample().readings(), 2, 0).stream()
-                .map(reading -> new Interval(reading.lo() + 30, Math.max(reading.lo() + 30, reading.hi() - 30)))
-                .toList();
-        FusionParameters parameters = new FusionParameters(round.honest().size() + round.tau(), round.tau());
-        long missing = BrooksIyengar.widthMissing(parameters, readings).orElseThrow();
-        int needed = parameters.needed();
-        assertEquals(missing <= 0, NaiveOracle.maxOverlap(readings) >= needed);
-        if (missing > 0) {
-            assertTrue(NaiveOracle.maxOverlap(widened(readings, missing)) >= needed);
-            assertTrue(NaiveOracle.maxOverlap(widened(readings, missing - 1)) < needed);
-        }
-    }
-
-    /** Widens a reading by this amount on one side, which is equivalent to half of it on each side. */
-    private static List<Interval> widened(List<Interval> readings, long width) {
-        return readings.stream()
-                .map(reading -> new Interval(reading.lo(), reading.hi() + width))
-                .toList();
-    }
 }

@@ -1,18 +1,15 @@
 package org.kingcobra.cli.fuse;
 
-import java.math.BigDecimal;
 import java.util.Optional;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.RoundReader.Rules;
 import org.kingcobra.fusion.FusionParameters;
+import org.kingcobra.fusion.HalfWidth;
 
 /** Reads a file without fusing it, to find options that fit it. */
 final class DryRun {
     /** A file with more readings is too slow to read once for each candidate interval. */
     private static final long TRIED_MAX = 2_000_000;
-
-    private static final BigDecimal FAR = BigDecimal.TEN;
-    private static final BigDecimal ROOM = BigDecimal.valueOf(3);
 
     private final ReadingsFile file;
     private final FileProfile profile;
@@ -52,19 +49,12 @@ final class DryRun {
         return Optional.empty();
     }
 
-    /**
-     * Proposes a half-width that accuses no sensor in nine of ten rounds, and is no finer than the file's numbers. If
-     * that is far more than fusion needs, some sensor is far off. The proposal is then three times the half-width that
-     * fusion needs.
-     */
-    Optional<BigDecimal> halfWidth(Optional<String> interval) throws UsageException {
-        FuseAdvice advice =
-                advice(interval.flatMap(ReadingOptions::spanNanos).map(this::by).orElse(rules));
-        Optional<BigDecimal> toFuse = advice.halfWidthToFuse().map(profile.resolution()::max);
-        return toFuse.map(least -> advice.halfWidthToAgree()
-                .filter(agreeing -> agreeing.compareTo(least.multiply(FAR)) <= 0)
-                .orElse(least.multiply(ROOM))
-                .max(least));
+    /** The advised half-width for rounds of this length, or else for the current options. */
+    Optional<HalfWidth> halfWidth(Optional<String> interval) throws UsageException {
+        HalfWidthAdvice advice =
+                new HalfWidthAdvice(parameters.tau(), profile.scale(parameters.tau()), profile.resolution());
+        read(interval.flatMap(ReadingOptions::spanNanos).map(this::by).orElse(rules), advice);
+        return advice.halfWidth();
     }
 
     /** The statistics of the rounds under the current options. */
@@ -77,11 +67,14 @@ final class DryRun {
     }
 
     private FuseAdvice advice(Rules tried) throws UsageException {
-        UnitScale scale = profile.scale(parameters.tau());
-        FuseAdvice advice = new FuseAdvice(parameters, scale, file.halfWidth());
-        new RoundReader(file, profile, tried, parameters.tau(), scale)
-                .rounds(roster, note -> {})
-                .forEach(advice);
+        FuseAdvice advice = new FuseAdvice(parameters);
+        read(tried, advice);
         return advice;
+    }
+
+    private void read(Rules tried, RoundReader.Sink sink) throws UsageException {
+        new RoundReader(file, profile, tried, parameters.tau(), profile.scale(parameters.tau()))
+                .rounds(roster, note -> {})
+                .forEach(sink);
     }
 }

@@ -45,7 +45,7 @@ final class ErrorCodes {
         double value = reading.doubleValue();
         for (int i = 0; i < VALUES.length; i++) {
             if (Math.abs(value - VALUES[i]) <= SAME * Math.abs(VALUES[i])) {
-                seen[i] = FuseAdvice.plain(reading);
+                seen[i] = reading.stripTrailingZeros().toPlainString();
                 return;
             }
         }

@@ -76,7 +76,6 @@ final class FileProfile implements ReadingsFile.Sink {
     private final String file;
     private final Consumer<String> report;
     private final Optional<ErrorCodes> errorCodes;
-    private final BigDecimal halfWidth;
     private final Map<String, Facts> sensors = new LinkedHashMap<>();
     private final Set<Order> orders = EnumSet.allOf(Order.class);
     private Optional<Label> last = Optional.empty();
@@ -93,7 +92,6 @@ final class FileProfile implements ReadingsFile.Sink {
     private FileProfile(ReadingsFile file, Consumer<String> report) {
         this.file = file.name();
         errorCodes = file.areEnds() ? Optional.empty() : Optional.of(file.errorCodes());
-        halfWidth = file.halfWidth();
         this.report = report;
     }
 
@@ -127,11 +125,12 @@ final class FileProfile implements ReadingsFile.Sink {
         }
         BigDecimal lo = ends.get().lo();
         BigDecimal hi = ends.get().hi();
-        errorCodes.ifPresent(codes -> codes.add(lo.add(halfWidth)));
+        BigDecimal written = ends.get().written();
+        errorCodes.ifPresent(codes -> codes.add(written));
         BigDecimal width = hi.subtract(lo);
         decimals = Math.max(decimals, Math.max(lo.scale(), hi.scale()));
-        if (lo.signum() != 0) {
-            numbersByDecimals.add(lo.scale());
+        if (written.signum() != 0) {
+            numbersByDecimals.add(written.scale());
         }
         facts.digits = Math.max(facts.digits, Math.max(digits(lo), digits(hi)));
         facts.widthDigits = width.signum() == 0 ? facts.widthDigits : Math.min(facts.widthDigits, digits(width));

@@ -16,6 +16,7 @@ import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionScratch;
+import org.kingcobra.fusion.HalfWidth;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,7 +33,8 @@ import picocli.CommandLine.Spec;
             "The input table has either one row per reading, or one row per round with a column per"
                     + " sensor.%nA reading has a round or time, a sensor, and a value or the bounds lo and hi of an"
                     + " interval.%nThe detected layout is reported on standard error.%nIf --half-width or --tau is"
-                    + " missing, the command suggests values that fit the file.",
+                    + " missing, the command suggests values that fit the file.%nAfter the rounds, standard error has"
+                    + " a summary line for each accused sensor.",
             "",
             "Maximum error of each estimator, in half-widths of the widest honest reading:",
             "  BI_MIDPOINT      less than 2, and 1.7 with one faulty sensor of four; the published estimator",
@@ -133,18 +135,21 @@ public final class FuseCommand implements Callable<Integer> {
     private int fuse(ReadingsFile file, FileProfile profile, FusionParameters parameters, Optional<String> wantedEngine)
             throws UsageException {
         UnitScale scale = profile.scale(parameters.tau());
-        FuseAdvice advice = new FuseAdvice(parameters, scale, file.halfWidth());
-        AlarmWidth alarms = new AlarmWidth(parameters.tau());
+        FuseAdvice advice = new FuseAdvice(parameters);
+        HalfWidthAdvice widths = new HalfWidthAdvice(parameters.tau(), scale, profile.resolution());
+        FaultSummary faults = new FaultSummary(parameters.tau(), profile.sensors());
         FusedRowPrinter printer = new FusedRowPrinter(spec.commandLine().getOut(), scale, json);
         FusedRow.Sink rows = row -> {
             printer.row(row);
             advice.row(row);
+            faults.row(row);
         };
         RoundReader.Rounds reader =
                 new RoundReader(file, profile, options.rules(), parameters.tau(), scale).rounds(roster, this::say);
         RoundReader.Rounds rounds = fusion -> reader.forEach(round -> {
             advice.round(round);
-            alarms.round(round);
+            widths.round(round);
+            faults.round(round);
             fusion.round(round);
         });
         if (local) {
@@ -159,9 +164,29 @@ public final class FuseCommand implements Callable<Integer> {
                         .interval(advice)
                         .map(length -> "; they report at different times: add --every " + length)
                         .orElse("");
-        advice.lines(file.areEnds(), together).forEach(this::say);
-        advice.alarmLine(alarms, profile.sensors(), file.areEnds()).ifPresent(this::say);
+        faults.lines().forEach(this::say);
+        advice.lines(together).forEach(this::say);
+        widthLine(file, widths, advice.lacksQuorum() || faults.hasAlarm()).ifPresent(this::say);
         return profile.isMalformed() || advice.isLabelAtFault() ? ExitCode.FOUND_WRONG : ExitCode.OK;
+    }
+
+    /** Advises a half-width if the present one may be the cause of trouble, or lacks a percentage that the file needs. */
+    private static Optional<String> widthLine(ReadingsFile file, HalfWidthAdvice widths, boolean hasTrouble) {
+        Optional<String> relative = file.halfWidth()
+                .filter(given -> given.percent().signum() == 0)
+                .flatMap(given -> widths.halfWidth())
+                .filter(advised -> advised.percent().signum() > 0)
+                .map(advised -> "the differences between the sensors grow with the readings, so an absolute"
+                        + " half-width hides faults in small readings or accuses large ones: try --half-width "
+                        + advised);
+        if (relative.isPresent() || !hasTrouble) {
+            return relative;
+        }
+        return widths.widerHalfWidth()
+                .map(advised -> "the intervals may be too narrow for healthy sensors: try "
+                        + (file.areEnds()
+                                ? "a half-width of " + advised + " around their middles"
+                                : "--half-width " + advised));
     }
 
     /** The error for missing options, with values that fit the file. */
@@ -181,7 +206,7 @@ public final class FuseCommand implements Callable<Integer> {
         if (file.lacksHalfWidth()) {
             missing.add("--half-width, how far an honest sensor may be from the truth");
             fitting.add("--half-width "
-                    + trial.halfWidth(interval).map(FuseAdvice::plain).orElse("W"));
+                    + trial.halfWidth(interval).map(HalfWidth::toString).orElse("W"));
         }
         return "an option is missing: expected " + String.join(", and ", missing) + "; to begin with, try "
                 + String.join(" ", fitting);

@@ -12,9 +12,9 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.RoundBuffer.Repeated;
-import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
+import org.kingcobra.fusion.HalfWidth;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -31,8 +31,9 @@ public final class ReadingOptions {
     @Option(
             names = "--half-width",
             paramLabel = "W",
-            description = "the maximum error of a correct sensor, in the unit of its values; a reading stands"
-                    + " for the interval from value-W to value+W")
+            description = "the maximum error of a correct sensor, in the unit of its values (0.5), as a"
+                    + " percentage of the reading (2%%), or both (0.5+2%%); a reading stands for the interval from"
+                    + " value-W to value+W")
     private @Nullable String halfWidth;
 
     @Option(
@@ -121,16 +122,12 @@ public final class ReadingOptions {
                 && table.areDefault();
     }
 
-    private Optional<BigDecimal> halfWidth() throws UsageException {
-        if (halfWidth == null) {
-            return Optional.empty();
+    private Optional<HalfWidth> halfWidth() throws UsageException {
+        try {
+            return Optional.ofNullable(halfWidth).map(HalfWidth::parse);
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException("invalid --half-width: " + SafeText.line(String.valueOf(invalid.getMessage())));
         }
-        Optional<BigDecimal> width = NumberText.PLAIN.parse(halfWidth).filter(number -> number.signum() >= 0);
-        if (width.isEmpty()) {
-            throw new UsageException(
-                    "invalid --half-width: expected a number of at least 0, got " + SafeText.of(halfWidth));
-        }
-        return width;
     }
 
     RoundReader.Rules rules() throws UsageException {

@@ -14,6 +14,7 @@ import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
 import org.kingcobra.cli.table.TimeText;
+import org.kingcobra.fusion.HalfWidth;
 
 /**
  * A table of sensor readings with its interpretation. It can be read line by line any number of times. A malformed line
@@ -29,7 +30,7 @@ final class ReadingsFile {
     private final NumberText numbers;
     private final Optional<TimeText> times;
     private final Wanted wanted;
-    private final Optional<BigDecimal> halfWidth;
+    private final Optional<HalfWidth> halfWidth;
     private final List<BigDecimal> missingNumbers;
 
     /**
@@ -51,10 +52,14 @@ final class ReadingsFile {
      * @param valid numbers that are readings, although they look like error codes
      */
     record Wanted(
-            ColumnGuess.Wanted columns, Optional<BigDecimal> halfWidth, List<String> missing, List<BigDecimal> valid) {}
+            ColumnGuess.Wanted columns, Optional<HalfWidth> halfWidth, List<String> missing, List<BigDecimal> valid) {}
 
-    /** The ends of an interval, exactly. */
-    record Ends(BigDecimal lo, BigDecimal hi) {
+    /**
+     * The ends of an interval, exactly.
+     *
+     * @param written the number in the file: the value, or else the lower end
+     */
+    record Ends(BigDecimal lo, BigDecimal hi, BigDecimal written) {
         /** Whether both are the same numbers, however they are written. */
         boolean isSame(Ends other) {
             return lo.compareTo(other.lo) == 0 && hi.compareTo(other.hi) == 0;
@@ -99,8 +104,8 @@ final class ReadingsFile {
     }
 
     /** The margin that is added to a value on both sides. */
-    BigDecimal halfWidth() {
-        return halfWidth.orElse(BigDecimal.ZERO);
+    Optional<HalfWidth> halfWidth() {
+        return halfWidth;
     }
 
     String name() {
@@ -279,9 +284,10 @@ final class ReadingsFile {
         }
 
         private Ends widened(BigDecimal lo, BigDecimal hi) {
-            return halfWidth.isEmpty()
-                    ? new Ends(lo, hi)
-                    : new Ends(lo.subtract(halfWidth.get()), hi.add(halfWidth.get()));
+            return halfWidth
+                    .map(width -> width.at(lo))
+                    .map(margin -> new Ends(lo.subtract(margin), hi.add(margin), lo))
+                    .orElseGet(() -> new Ends(lo, hi, lo));
         }
     }
 }

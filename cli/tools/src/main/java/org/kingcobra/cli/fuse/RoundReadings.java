@@ -3,6 +3,7 @@ package org.kingcobra.cli.fuse;
 import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.SensorReport;
@@ -29,6 +30,19 @@ record RoundReadings(
     /** The ids of its sensors, given those of all. */
     List<String> ids(List<String> all) {
         return Lists.transform(sensors, all::get);
+    }
+
+    /** The positions in {@link #sensors} of those with exactly one reading. */
+    List<Integer> reporting() {
+        return IntStream.range(0, given.size())
+                .filter(position -> given.get(position).size() == 1)
+                .boxed()
+                .toList();
+    }
+
+    /** The reading at one of the {@link #reporting} positions. */
+    Interval reading(int position) {
+        return given.get(position).get(0);
     }
 
     List<SensorReport> reports() {

@@ -164,6 +164,14 @@ class FuseCommandTest {
         assertEquals(List.of(HEADER, "1,FUSED,20.000000,21.000000,20.500000,c"), run.lines());
     }
 
+    @ParameterizedTest
+    @CsvSource({"2%,-204.000000,-196.000000", "0.5+2%,-204.500000,-195.500000"})
+    void aHalfWidthMayIncludeAPercentageOfTheReading(String halfWidth, String lo, String hi) throws IOException {
+        CommandRun run =
+                fuse("round,sensor,value\n1,a,-200\n1,b,-200\n1,c,-180\n", "--tau", "1", "--half-width", halfWidth);
+        assertEquals(List.of(HEADER, "1,FUSED," + lo + "," + hi + ",-200.000000,c"), run.lines());
+    }
+
     @Test
     void theLargestNumbersFuseWithTheLargestHalfWidth() throws IOException {
         CommandRun run = fuse(
@@ -217,6 +225,7 @@ class FuseCommandTest {
                 fuse(file, "--tau", "0", "--half-width", "1"),
                 fuse("round,sensor,value\n1,a,0\n", "--tau", "0"),
                 fuse("round,sensor,value\n1,a,0\n", "--tau", "0", "--half-width", "-1"),
+                fuse("round,sensor,value\n1,a,0\n", "--tau", "0", "--half-width", "100%"),
                 fuse("", "--tau", "0"),
                 fuse("round,sensor,lo,hi\n", "--tau", "0"),
                 fuse("a,b,c,d\n", "--tau", "0"),

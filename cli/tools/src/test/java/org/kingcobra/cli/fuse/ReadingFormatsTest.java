@@ -237,11 +237,11 @@ class ReadingFormatsTest {
                 "2025-08-31 22:05:00","21.4","21.4","21.2","56"
                 """;
         CommandRun run = fuse(file, "--tau", "1", "--half-width", "0.5");
+        assertTrue(run.err().contains("`rH` is accused in 2 of 2 rounds"), run.err());
         assertTrue(
                 run.err()
-                        .endsWith(
-                                "`rH`: accused in nearly every round. Does it measure the same as the others, in the same"
-                                        + " unit? If not, --where or --value-column leaves it out\n"),
+                        .endsWith("Does it measure the same as the others, in the same"
+                                + " unit? If not, --where or --value-column leaves it out\n"),
                 run.err());
     }
 

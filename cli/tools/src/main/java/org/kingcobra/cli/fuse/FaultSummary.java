@@ -1,0 +1,148 @@
+package org.kingcobra.cli.fuse;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.kingcobra.cli.table.Table;
+import org.kingcobra.fusion.BrooksIyengar;
+import org.kingcobra.fusion.Estimator;
+import org.kingcobra.fusion.FusionParameters;
+import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.FusionScratch;
+import org.kingcobra.fusion.SensorReport;
+import org.kingcobra.fusion.service.ContractScore;
+
+/**
+ * Summarizes how often each sensor of a file is accused, and which alarms a channel would raise on the same readings.
+ * Memory does not grow with the rounds.
+ */
+final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
+    private static final String SAME_QUANTITY =
+            ". Does it measure the same as the others, in the same unit? If not, --where or --value-column leaves it out";
+
+    /** The findings about one sensor. */
+    private static final class Findings {
+        private final String id;
+        private long accusations;
+        private String firstAccusation = "";
+        private String lastAccusation = "";
+        private long alarms;
+        private String firstAlarm = "";
+        private ContractScore score = ContractScore.START;
+
+        /** Whether its latest measurement has been compared, so that a held copy is no new evidence. */
+        private boolean isCompared;
+
+        Findings(String id) {
+            this.id = id;
+        }
+
+        void accuse(String round) {
+            firstAccusation = accusations++ == 0 ? round : firstAccusation;
+            lastAccusation = round;
+        }
+
+        void score(String round, boolean isMiss) {
+            ContractScore next = score.next(isMiss);
+            if (next.isAlarmed() && !score.isAlarmed()) {
+                firstAlarm = alarms++ == 0 ? round : firstAlarm;
+            }
+            score = next;
+            isCompared = true;
+        }
+
+        String line(long rounds) {
+            String when = accusations > 1 ? "from " + firstAccusation + " to " + lastAccusation : firstAccusation;
+            String alarmed = alarms == 1 ? "1 alarm, in round " : alarms + " alarms, the first in round ";
+            return Table.quoted(List.of(id)) + " is accused in " + accusations + " of " + rounds + " rounds"
+                    + (accusations > 0 ? " (" + when + ")" : "") + "; a channel would raise "
+                    + (alarms > 0 ? alarmed + firstAlarm : "no alarm")
+                    + (rounds > 1 && 10 * accusations >= 9 * rounds ? SAME_QUANTITY : "");
+        }
+    }
+
+    private final int tau;
+    private final List<String> sensors;
+    private final Map<String, Findings> findings = new LinkedHashMap<>();
+    private final FusionScratch scratch;
+    private long rounds;
+    private long withTooFewReadings;
+
+    /** @param sensors ids by index */
+    FaultSummary(int tau, List<String> sensors) {
+        this.tau = tau;
+        this.sensors = sensors;
+        sensors.forEach(id -> findings.put(id, new Findings(id)));
+        scratch = new FusionScratch(sensors.size());
+    }
+
+    @Override
+    public void round(RoundReadings round) {
+        rounds++;
+        if (!round.isLabelUnique()) {
+            return;
+        }
+        List<Integer> reporting = round.reporting();
+        withTooFewReadings += reporting.size() > 2 * tau ? 0 : 1;
+        List<Findings> compared = new ArrayList<>();
+        List<SensorReport> reports = new ArrayList<>();
+        for (int position : reporting) {
+            int sensor = round.sensors().get(position);
+            Findings ofSensor = of(sensors.get(sensor));
+            ofSensor.isCompared &= round.held().contains(sensor);
+            if (!ofSensor.isCompared) {
+                compared.add(ofSensor);
+                reports.add(new SensorReport.Reading(round.reading(position)));
+            }
+        }
+        if (reports.size() > 2 * tau) {
+            compare(round.label(), compared, reports);
+        }
+    }
+
+    /** As in a channel, silent sensors do not count against tau here, and a round without a quorum changes no score. */
+    private void compare(String round, List<Findings> compared, List<SensorReport> reports) {
+        FusionParameters parameters = new FusionParameters(reports.size(), tau);
+        if (BrooksIyengar.fuse(parameters, reports, Estimator.BOUNDS_MIDPOINT, scratch)
+                instanceof FusionResult.Fused fused) {
+            boolean[] isMiss = new boolean[reports.size()];
+            fused.accused().forEach(accused -> isMiss[accused.sensor()] = true);
+            for (int i = 0; i < isMiss.length; i++) {
+                compared.get(i).score(round, isMiss[i]);
+            }
+        }
+    }
+
+    @Override
+    public void row(FusedRow row) {
+        row.accused().forEach(id -> of(id).accuse(row.round()));
+    }
+
+    private Findings of(String id) {
+        return findings.computeIfAbsent(id, Findings::new);
+    }
+
+    boolean hasAlarm() {
+        return findings.values().stream().anyMatch(sensor -> sensor.alarms > 0);
+    }
+
+    /** One line for each accused or alarmed sensor, the most accused first, and one if detection is off. */
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        findings.values().stream()
+                .filter(sensor -> sensor.accusations + sensor.alarms > 0)
+                .sorted(Comparator.comparingLong(sensor -> -sensor.accusations))
+                .forEach(sensor -> lines.add(sensor.line(rounds)));
+        if (tau == 0) {
+            lines.add("detection is off: with --tau 0, readings that disagree accuse nobody."
+                    + " Naming a faulty sensor needs three sensors and --tau 1");
+        } else if (withTooFewReadings > 0) {
+            lines.add("detection is off in " + withTooFewReadings + " of " + rounds
+                    + " rounds: an alarm needs readings of at least " + (2 * tau + 1) + " sensors in a round. "
+                    + (tau > 1 ? "Lower --tau, or add sensors" : "A further sensor would keep it on"));
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,251 @@
+package org.kingcobra.cli.fuse;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import org.kingcobra.fusion.HalfWidth;
+import org.kingcobra.fusion.Interval;
+
+/**
+ * Advises a half-width from a recording, which may itself hold faults.
+ *
+ * <p>A half-width that is too narrow alarms healthy sensors, and one that covers the recording's faults hides them. So
+ * the advice is the smallest half-width with which all readings share a point in 99 % of the rounds, and no sensor
+ * misses in more than the 0.27 % that an alarm assumes. It is capped at {@link #FAR} times the half-width that fusion
+ * needs, which tau faulty sensors cannot raise beyond the spread of the others.
+ *
+ * <p>Where the errors grow with the readings, as with prices, the advice includes a percentage. See
+ * {@code docs/explanation/fusion.md}, section 9.
+ */
+final class HalfWidthAdvice implements RoundReader.Sink {
+    /** Of a longer file, a uniform random sample of this many rounds is kept (reservoir sampling). */
+    private static final int ROUNDS_MAX = 50_000;
+
+    /** A sensor counts as faulty if it needs this many times the half-width that fusion needs. */
+    private static final int FAR = 3;
+
+    /** The share of the rounds in which a healthy sensor may miss. */
+    private static final double RARE = 0.0027;
+
+    /** The share of the rounds that may lack a common point. A sensor that is far off more often has a lasting fault. */
+    private static final double OCCASIONAL = 0.01;
+
+    /** How many times narrower a percentage must be on average, to be advised instead of an absolute half-width. */
+    private static final double GAIN_OF_PERCENTAGE = 1.5;
+
+    /** The same for the sum of both, instead of a percentage alone. */
+    private static final double GAIN_OF_SUM = 1.2;
+
+    /** From half of the reading on, a percentage says little about the reading. */
+    private static final double SLOPE_MAX = 0.5;
+
+    /** An interval counts as too narrow only beyond this factor, which covers rounding. */
+    private static final double TOLERANCE = 1.01;
+
+    private static final MathContext WITHOUT_FLOAT_ERROR = new MathContext(5);
+    private static final MathContext ADVISED_DIGITS = new MathContext(2, RoundingMode.CEILING);
+
+    /**
+     * The half-widths that one round needs, in units.
+     *
+     * @param level the magnitude of the median reading
+     * @param present the half-width that the median reading has now
+     * @param toFuse with it, all readings but tau share a point
+     * @param toAccuseNobody with it, the reading of the sensor {@code outermost} reaches such a point too
+     * @param toAgree with it, all readings share a point
+     * @param isComplete whether there are more than 2 tau readings. Otherwise a faulty one may be among those that fuse
+     */
+    private record Needs(
+            float level,
+            float present,
+            float toFuse,
+            float toAccuseNobody,
+            float toAgree,
+            int outermost,
+            boolean isComplete) {}
+
+    /** A half-width in units, as a linear function of the level. */
+    private record Line(double intercept, double slope) {
+        double at(Needs round) {
+            return intercept + slope * round.level;
+        }
+
+        Line times(double factor) {
+            return new Line(factor * intercept, factor * slope);
+        }
+    }
+
+    private final int tau;
+    private final UnitScale scale;
+    private final float resolutionUnits;
+    private final List<Needs> sample = new ArrayList<>();
+
+    /** The seed is fixed, so that a file always gets the same advice. */
+    private final SplittableRandom random = new SplittableRandom(0);
+
+    private long rounds;
+
+    /** @param resolution the precision of the file's numbers, below which no half-width is advised */
+    HalfWidthAdvice(int tau, UnitScale scale, BigDecimal resolution) {
+        this.tau = tau;
+        this.scale = scale;
+        resolutionUnits =
+                (float) Math.max(1, scale.interval(resolution, resolution).hi());
+    }
+
+    @Override
+    public void round(RoundReadings round) {
+        List<Integer> ascending = round.reporting().stream()
+                .sorted(Comparator.comparingLong(position -> middle(round.reading(position))))
+                .toList();
+        if (!round.isLabelUnique() || ascending.size() < round.parameters(tau).needed()) {
+            return;
+        }
+        long slot = rounds < ROUNDS_MAX ? rounds : random.nextLong(rounds + 1);
+        rounds++;
+        if (slot < sample.size()) {
+            sample.set((int) slot, needs(round, ascending));
+        } else if (slot < ROUNDS_MAX) {
+            sample.add(needs(round, ascending));
+        }
+    }
+
+    private Needs needs(RoundReadings round, List<Integer> ascending) {
+        long[] values = ascending.stream()
+                .mapToLong(position -> middle(round.reading(position)))
+                .toArray();
+        int last = values.length - 1;
+        boolean isComplete = values.length > 2 * tau;
+        int spare = isComplete ? tau : values.length - round.parameters(tau).needed();
+        long narrowest = IntStream.rangeClosed(0, spare)
+                .mapToLong(first -> values[first + last - spare] - values[first])
+                .min()
+                .orElseThrow();
+        long withLowest = values[last - spare] - values[0];
+        long withHighest = values[last] - values[spare];
+        return new Needs(
+                (float) Math.abs(values[last / 2]),
+                round.reading(ascending.get(last / 2)).width() / 2f,
+                halfOf(narrowest),
+                halfOf(Math.max(withLowest, withHighest)),
+                halfOf(values[last] - values[0]),
+                round.sensors().get(ascending.get(withLowest > withHighest ? 0 : last)),
+                isComplete);
+    }
+
+    private static long middle(Interval reading) {
+        return reading.lo() + reading.width() / 2;
+    }
+
+    private float halfOf(long distance) {
+        return Math.max(resolutionUnits, distance / 2f);
+    }
+
+    /** The advice; empty if no round has enough readings to fuse, or if it has more digits than a half-width may have. */
+    Optional<HalfWidth> halfWidth() {
+        return best().flatMap(this::rounded);
+    }
+
+    /** The advice, if it is wider than the present intervals at some level of the readings. */
+    Optional<HalfWidth> widerHalfWidth() {
+        return best().filter(line -> sample.stream().anyMatch(round -> round.present * TOLERANCE < line.at(round)))
+                .flatMap(this::rounded);
+    }
+
+    private Optional<Line> best() {
+        List<Needs> complete = sample.stream().filter(Needs::isComplete).toList();
+        List<Needs> usable = 10 * complete.size() >= sample.size() ? complete : sample;
+        if (usable.isEmpty()) {
+            return Optional.empty();
+        }
+        Line absolute = fitted(usable, new Line(1, 0));
+        return relativeShape(usable)
+                .map(shape -> fitted(usable, shape))
+                .filter(line -> line.slope < SLOPE_MAX)
+                .filter(line -> GAIN_OF_PERCENTAGE * cost(usable, line) < cost(usable, absolute))
+                .or(() -> Optional.of(absolute));
+    }
+
+    /**
+     * The proportion of the absolute part to the percentage that lets the rounds fuse most narrowly. Faulty sensors
+     * have little influence on that. Both parts of a shape are equal at the level of its intercept.
+     */
+    private Optional<Line> relativeShape(List<Needs> rounds) {
+        double high = largest(rounds, Needs::level, rounds.size() / 10);
+        return DoubleStream.of(0, high / 1_000, high / 100, high / 10)
+                .mapToObj(intercept -> new Line(intercept, 1))
+                .min(Comparator.comparingDouble(shape -> (shape.intercept > 0 ? GAIN_OF_SUM : 1)
+                        * geometricMean(rounds, shape.times(toFuse(rounds, shape, OCCASIONAL)))));
+    }
+
+    /** The multiple of a shape that the rounds need. It is infinite if the shape is 0 in too many of them. */
+    private static Line fitted(List<Needs> rounds, Line shape) {
+        double lastingFault = FAR * toFuse(rounds, shape, OCCASIONAL);
+        if (toAccuseNobody(rounds, shape, OCCASIONAL) > lastingFault) {
+            return shape.times(lastingFault);
+        }
+        double toAgree = largest(rounds, round -> round.toAgree / shape.at(round), (int) (OCCASIONAL * rounds.size()));
+        double healthy = Math.max(toAgree, toAccuseNobody(rounds, shape, RARE));
+        return shape.times(Math.min(healthy, FAR * toFuse(rounds, shape, RARE)));
+    }
+
+    /** The multiple of a shape with which all but this share of the rounds fuse. */
+    private static double toFuse(List<Needs> rounds, Line shape, double share) {
+        return largest(rounds, round -> round.toFuse / shape.at(round), (int) (share * rounds.size()));
+    }
+
+    /** The multiple of a shape with which no sensor is the outermost and accused in more than this share of the rounds. */
+    private static double toAccuseNobody(List<Needs> rounds, Line shape, double share) {
+        int skipped = (int) (share * rounds.size());
+        return rounds.stream().collect(Collectors.groupingBy(Needs::outermost)).values().stream()
+                .mapToDouble(ofSensor -> largest(ofSensor, round -> round.toAccuseNobody / shape.at(round), skipped))
+                .max()
+                .orElseThrow();
+    }
+
+    /** The largest need after skipping some; 0 if none is left. */
+    private static double largest(List<Needs> rounds, ToDoubleFunction<Needs> need, int skipped) {
+        double[] ascending = rounds.stream().mapToDouble(need).sorted().toArray();
+        return skipped < ascending.length ? ascending[ascending.length - 1 - skipped] : 0;
+    }
+
+    /**
+     * The mean half-width, with a penalty. A shape that fits badly can be narrow because it takes healthy readings for
+     * faults, so accusations in a tenth of the rounds double the cost.
+     */
+    private double cost(List<Needs> rounds, Line line) {
+        long accusing = rounds.stream()
+                .filter(round -> round.toAccuseNobody > line.at(round))
+                .count();
+        return geometricMean(rounds, line) * (1 + Math.min(1, 10.0 * accusing / rounds.size()));
+    }
+
+    private double geometricMean(List<Needs> rounds, Line line) {
+        return Math.exp(rounds.stream()
+                .mapToDouble(round -> Math.log(Math.max(resolutionUnits, line.at(round))))
+                .average()
+                .orElseThrow());
+    }
+
+    private Optional<HalfWidth> rounded(Line line) {
+        try {
+            return Optional.of(new HalfWidth(
+                    roundedUp(line.intercept).scaleByPowerOfTen(-scale.decimals()), roundedUp(100 * line.slope)));
+        } catch (IllegalArgumentException tooManyDigits) {
+            return Optional.empty();
+        }
+    }
+
+    private static BigDecimal roundedUp(double number) {
+        return new BigDecimal(number, WITHOUT_FLOAT_ERROR).round(ADVISED_DIGITS).stripTrailingZeros();
+    }
+}

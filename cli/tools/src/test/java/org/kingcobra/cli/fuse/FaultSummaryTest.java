@@ -1,0 +1,103 @@
+package org.kingcobra.cli.fuse;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.fusion.HalfWidth;
+import org.kingcobra.fusion.Interval;
+
+class FaultSummaryTest {
+    @TempDir
+    private Path folder;
+
+    private List<String> summary(Recording recording) throws IOException {
+        return recording
+                .fuse(folder, "--half-width=0.5")
+                .err()
+                .replace("kingcobra: ", "")
+                .lines()
+                .skip(1)
+                .toList();
+    }
+
+    @Test
+    void aSensorThatIsDeadForHalfOfTheFileIsNamedBeforeOneWithSpikes() throws IOException {
+        Recording recording = new Recording(1_000, 7, 2, (round, sensor) -> 20 + (round + sensor) % 3 / 10.0)
+                .withFault(1, 0, 500, (round, sensor) -> round % 100 == 0 ? 50 : 20)
+                .withFault(5, 500, 500, (round, sensor) -> 0);
+        assertEquals(
+                List.of(
+                        "`s5` is accused in 500 of 1000 rounds (from 500 to 999); a channel would raise 1 alarm, in round 503",
+                        "`s1` is accused in 5 of 1000 rounds (from 0 to 400); a channel would raise no alarm"),
+                summary(recording));
+    }
+
+    @Test
+    void theSummarySaysWhenTooFewReadingsKeepAnAccusedSensorFromAnAlarm() throws IOException {
+        Recording recording = new Recording(20, 7, 3, (round, sensor) -> sensor == 0 && round >= 10 ? 30 : 20)
+                .withFault(6, 0, 19, (round, sensor) -> Double.NaN);
+        assertEquals(
+                List.of(
+                        "`s0` is accused in 10 of 20 rounds (from 10 to 19); a channel would raise no alarm",
+                        "detection is off in 19 of 20 rounds: an alarm needs readings of at least 7 sensors in a round."
+                                + " Lower --tau, or add sensors"),
+                summary(recording));
+    }
+
+    @Test
+    void theSummarySaysThatATauOfZeroNamesNobody() throws IOException {
+        assertTrue(summary(new Recording(5, 2, 0, (round, sensor) -> 20))
+                .get(0)
+                .startsWith("detection is off: with --tau 0"));
+    }
+
+    @Test
+    void theSummaryCountsTheAlarmsThatAChannelRaises() throws IOException {
+        Random random = new Random(1);
+        Recording recording = new Recording(
+                800,
+                5,
+                1,
+                (round, sensor) -> random.nextInt(8) == 0
+                        ? Double.NaN
+                        : 20
+                                + (round % 250 < 15 ? 0.8 : 0.2) * random.nextGaussian()
+                                + (sensor == 0 && round % 250 < 8 ? 4 : 0));
+        List<Long> alarms = recording.replay(HalfWidth.parse("0.5")).alarms();
+        assertTrue(alarms.get(0) > 1, alarms::toString);
+        List<String> summary = summary(recording);
+        for (int sensor = 0; sensor < alarms.size(); sensor++) {
+            String id = "`s" + sensor + "`";
+            String line = summary.stream()
+                    .filter(each -> each.startsWith(id))
+                    .findFirst()
+                    .orElse("raise no alarm");
+            assertTrue(
+                    line.contains("raise " + (alarms.get(sensor) == 0 ? "no" : alarms.get(sensor)) + " alarm"), line);
+        }
+    }
+
+    @Test
+    void aHeldOutlierCountsOnceTowardsAnAlarm() {
+        for (int reports : List.of(3, 4)) {
+            RoundBuffer buffer = new RoundBuffer(3, Optional.empty(), 100);
+            FaultSummary summary = new FaultSummary(1, List.of("a", "b", "c"));
+            for (int round = 0; round < 9; round++) {
+                buffer.add(0, new Interval(0, 2), round);
+                buffer.add(1, new Interval(0, 2), round);
+                if (round < reports) {
+                    buffer.add(2, new Interval(7, 9), round);
+                }
+                summary.round(buffer.close("round " + round, round, /* isNumbered= */ true));
+            }
+            assertEquals(reports == 4, summary.hasAlarm());
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package org.kingcobra.cli.fuse;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.fusion.HalfWidth;
+
+/** Tests the advised half-width on generated series, in a channel of the fusion service. */
+class HalfWidthAdviceTest {
+    private final Random noise = new Random(1);
+
+    @TempDir
+    private Path folder;
+
+    private Recording thermometers() {
+        return new Recording(400, 3, 1, (round, sensor) -> 10 * Math.sin(round / 40.0) + 0.1 * noise.nextGaussian());
+    }
+
+    /** Five exchanges quote a price that rises from 100 to 40,000, with errors of 0.5 %. */
+    private Recording prices() {
+        return new Recording(
+                300, 5, 1, (round, sensor) -> 100 * Math.exp(round / 50.0) * (1 + 0.005 * noise.nextGaussian()));
+    }
+
+    @Test
+    void sensorsThatLagInAQuickWarmingAreNotAlarmedAndABrokenOneIs() throws IOException {
+        Recording warming = new Recording(
+                500,
+                3,
+                1,
+                (minute, sensor) -> 18
+                        + 0.08 * Math.max(0, Math.min(30, minute - 200 - sensor * (sensor + 1)))
+                        + 0.05 * noise.nextGaussian());
+        Recording broken = warming.withFault(1, 480, 20, (round, sensor) -> 0);
+        assertEquals(List.of(0L, 1L, 0L), broken.replay(warming.advised(folder)).alarms());
+    }
+
+    @Test
+    void theAdviceDoesNotCoverAFaultOfTheRecording() throws IOException {
+        Recording healthy = thermometers();
+        for (Recording faulty : List.of(
+                healthy.withFault(2, 0, 400, (round, sensor) -> healthy.at(round, sensor) + 2),
+                healthy.withFault(2, 200, 40, (round, sensor) -> healthy.at(200, sensor)),
+                healthy.withFault(2, 60, 4, (round, sensor) -> 0))) {
+            assertEquals(List.of(2), faulty.replay(faulty.advised(folder)).alarmed());
+        }
+    }
+
+    @Test
+    void aDeadSensorDoesNotWidenTheAdviceWhileAnotherIsSilent() throws IOException {
+        Recording faulty = thermometers()
+                .withFault(2, 0, 400, (round, sensor) -> 40)
+                .withFault(1, 100, 50, (round, sensor) -> Double.NaN);
+        assertTrue(faulty.advised(folder).at(BigDecimal.TEN).doubleValue() < 1);
+    }
+
+    @Test
+    void aQuantityWithAConstantErrorGetsNoPercentage() throws IOException {
+        assertEquals(BigDecimal.ZERO, thermometers().advised(folder).percent());
+    }
+
+    @Test
+    void aPercentageIsNotAdvisedIfItAccusesAHealthySensorAtLowReadings() throws IOException {
+        Recording ozone = new Recording(
+                400,
+                3,
+                1,
+                (round, sensor) ->
+                        (26 + 24 * Math.sin(round / 20.0)) * (1 + 0.01 * noise.nextGaussian()) + (sensor == 0 ? 3 : 0));
+        assertEquals(List.of(), ozone.replay(ozone.advised(folder)).alarmed());
+    }
+
+    @Test
+    void pricesGetAPercentageThatFindsAnErrorWhileTheyAreLow() throws IOException {
+        Recording healthy = prices();
+        Recording faulty = healthy.withFault(3, 10, 20, (round, sensor) -> 1.1 * healthy.at(round, sensor));
+        HalfWidth advised = faulty.advised(folder);
+        assertEquals(BigDecimal.ZERO, advised.absolute());
+        assertEquals(new Recording.Replay(0, List.of(0L, 0L, 0L, 1L, 0L)), faulty.replay(advised));
+    }
+
+    @Test
+    void anErrorWithAFloorGetsBothParts() throws IOException {
+        Recording light = new Recording(400, 3, 1, (round, sensor) -> {
+            double lux = Math.max(0, 3_000 * Math.sin(round / 20.0));
+            return lux + (1 + 0.01 * lux) * noise.nextGaussian();
+        });
+        HalfWidth advised = light.advised(folder);
+        assertTrue(advised.absolute().signum() > 0 && advised.percent().signum() > 0, advised::toString);
+        assertEquals(List.of(), light.replay(advised).alarmed());
+    }
+
+    @Test
+    void anAbsoluteHalfWidthForPricesGetsAWarningAlthoughAllRoundsFuse() throws IOException {
+        Recording prices = prices();
+        String advised = prices.advised(folder).toString();
+        assertTrue(prices.fuse(folder, "--half-width=1000").err().endsWith("try --half-width " + advised + "\n"));
+        assertFalse(prices.fuse(folder, "--half-width=" + advised).err().contains("try"));
+    }
+
+    @Test
+    void aNarrowHalfWidthGetsTheSameAdviceAsAMissingOne() throws IOException {
+        Recording healthy = thermometers();
+        String err = healthy.fuse(folder, "--half-width=0.05").err();
+        assertTrue(
+                err.endsWith("too narrow for healthy sensors: try --half-width " + healthy.advised(folder) + "\n"),
+                err);
+    }
+
+    @Test
+    void numbersBeyondAnyHalfWidthGetNoAdvice() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("readings.csv"), "round,sensor,value\n1,a,1e200\n1,b,2e200\n1,c,4e200\n");
+        String err = CommandRun.of("analyse", "fuse", "--input", file.toString(), "--local")
+                .err();
+        assertTrue(err.endsWith("try --tau 1 --half-width W\n"), err);
+    }
+
+    @Test
+    void aFileOfIntervalsGetsAHalfWidthAroundTheirMiddles() throws IOException {
+        Path file =
+                Files.writeString(folder.resolve("readings.csv"), "round,sensor,lo,hi\n1,a,0,1\n1,b,4,5\n1,c,10,11\n");
+        String err = CommandRun.of("analyse", "fuse", "--input", file.toString(), "--local", "--tau", "1")
+                .err();
+        assertTrue(err.endsWith("try a half-width of 5 around their middles\n"), err);
+    }
+}
