@@ -311,6 +311,10 @@ final class ServiceBugs {
                                 "Deposit deposit = take(open, party);",
                                 "Deposit deposit = deposits.getOrDefault(new Payer(open.number(), party), Deposit.NONE);")),
                 bug(
+                        "verdict-handler-acts-for-a-stranger",
+                        "a service gets its verdict as the client that took the last step, and could spend its coins",
+                        new Edit(COURT + "ServiceDisputes", ".as(open.matter().claimant())", "")),
+                bug(
                         "seller-paid-after-conceding",
                         "a seller that concedes a dispute gets the price",
                         new Edit(
