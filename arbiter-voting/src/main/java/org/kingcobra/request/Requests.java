@@ -121,7 +121,9 @@ final class Requests {
     private ServiceRequest requestOf(
             RequestId id, PurchaseOrder order, ServiceOffer offer, Digest content, Invocation call) {
         long frameMicros = order.timeFrameMicros() == 0 ? offer.leastTimeFrameMicros() : order.timeFrameMicros();
-        long deadlineMicros = Math.addExact(call.nowMicros(), frameMicros);
+        // A seller to whom a late timer passes the order gets the whole time frame.
+        long publishedMicros = call.nowMicros() + call.context().latenessMicros();
+        long deadlineMicros = Math.addExact(publishedMicros, frameMicros);
         TypeTerms signed = signedTerms(order, call);
         long disputeMicros = signed.isDisputable()
                 ? signed.disputeWindowMicros()
@@ -132,7 +134,7 @@ final class Requests {
                 order.type(),
                 offer.provider(),
                 offer.price(),
-                call.nowMicros(),
+                publishedMicros,
                 deadlineMicros,
                 content,
                 call.nextId(),

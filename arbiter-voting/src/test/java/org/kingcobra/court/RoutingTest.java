@@ -108,6 +108,17 @@ class RoutingTest {
     }
 
     @Test
+    void theNextSellerGetsItsWholeTimeFrameAfterAnOutage() {
+        RequestId request = buyer.client.call(ORDER).request();
+        court.harness.advanceTo(court.harness.agreedTimeMicros() + CourtFixture.micros(FRAME.multipliedBy(10)));
+        court.pass(FRAME.minusSeconds(1));
+
+        dear.client.call(new Deliver(request, "good"));
+
+        assertEquals(RequestState.REPLIED, now(request).state());
+    }
+
+    @Test
     void anOrderStaysWithinItsSellerItsLimitAndItsBuyersMoney() {
         Party poor = court.party("poor", 0);
         court.authority.call(new LedgerCommands.Mint(10, 1, poor.key));

@@ -197,6 +197,15 @@ class ServiceDisputeTest {
     }
 
     @Test
+    void arbitersGetTheirWholeResponseTimeAfterAnOutage() {
+        long number = complain(false);
+        court.harness.advanceTo(court.harness.agreedTimeMicros() + CourtFixture.micros(Duration.ofDays(2)));
+        court.pass(RESPONSE.minusSeconds(1));
+        assertEquals(Phase.SEAL, court.openCase(number).phase());
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+    }
+
+    @Test
     void allArbitersVoteIfTheClaimantIsSilent() {
         long number = complain(false);
         carrier.litigant.contest(number).join().orThrow();

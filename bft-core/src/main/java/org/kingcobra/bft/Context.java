@@ -190,11 +190,29 @@ public interface Context {
     default void reportRefusal(String during, Reply refusal, String consequence) {}
 
     /**
-     * For {@link Service#onTime}: what the clock showed whose reading has advanced agreed time, in microseconds since the epoch. One
+     * For {@link Service#onClockReading}: what the clock showed whose reading has advanced agreed time, in microseconds since the epoch. One
      * replica has signed it, so it may be false. It is empty for a manual clock.
      */
     @API(status = API.Status.INTERNAL)
     default OptionalLong runningClockMicros() {
         return OptionalLong.empty();
     }
+
+    /** By how many microseconds agreed time is ahead of the time that due work sees. It is 0 in a client's command. */
+    default long latenessMicros() {
+        return 0;
+    }
+
+    /**
+     * How many timer runs in a row have led to this work, each of them overdue when it was set. A chain can pass through several
+     * services, so the context carries its length. It is empty in a client's command.
+     */
+    @API(status = API.Status.INTERNAL)
+    default OptionalInt overdueRuns() {
+        return OptionalInt.empty();
+    }
+
+    /** For the timer that is about to fire: sets {@link #overdueRuns}. */
+    @API(status = API.Status.INTERNAL)
+    default void setOverdueRuns(int runs) {}
 }

@@ -27,18 +27,29 @@ public interface Service {
     Reply apply(Ordered command, Context context);
 
     /**
-     * Is called when a clock reading has advanced agreed time to {@code cause.agreedTimeMicros()}. Handle deadlines and
-     * expiry here. Bound the work, and leave the rest for the next call.
+     * Is called once when a clock reading has advanced agreed time to {@code reading.agreedTimeMicros()}, before any due work.
+     * Do a bounded amount of work here that has no deadline, such as compaction. It is atomic, as {@link #onTime} is.
+     */
+    default void onClockReading(Ordered reading, Context context) {}
+
+    /**
+     * Handles the deadlines up to {@code cause.agreedTimeMicros()}. The work of all services runs in the order of its due times,
+     * so this time can be earlier than agreed time, by {@link Context#latenessMicros}.
+     *
+     * <p>It is called with the time of {@link #nextDueMicros} whenever no service has earlier work. Handle one deadline, or a
+     * bounded number, and count the work in the space's meter. Further calls follow while the clock reading has budget left.
+     * Each reading ends with a call for the time up to which all work is done.
      *
      * <p>Each call is atomic. If it throws, or a listener refuses one of its events, its changes are undone and
-     * the failure is logged. Agreed time still advances.
+     * the failure is logged. Agreed time and the other services go on, and this one is called again at the next reading.
      */
     default void onTime(Ordered cause, Context context) {}
 
     /**
      * The earliest agreed time at which {@link #onTime} has work, in microseconds since the epoch; {@link Long#MAX_VALUE}
-     * if it has none. From then on an idle group reads its clocks as often as a busy one. It is asked after each batch, so
-     * it must be one lookup, and change nothing.
+     * if it has none. All later work of the group waits for that work, so {@code onTime} must finish it in a bounded number of
+     * calls. From this time on, an idle group reads its clocks as often as a busy one. It is asked after each batch and each
+     * piece of due work, so it must be one lookup, and change nothing.
      */
     default long nextDueMicros() {
         return Long.MAX_VALUE;

@@ -229,15 +229,23 @@ public final class Ledger implements Service, StakeRegistry {
         return isBatch ? transfers.each(command, context) : transfers.allOrNothing(command, context);
     }
 
-    /** Refunds the escrows that are due, runs the reaper if its interval has passed, and compacts the coins. */
+    /** Begins the next period, runs the reaper if its interval has passed, and compacts the coins. */
+    @Override
+    public void onClockReading(Ordered reading, Context context) {
+        state.books.undone(); // as before a command
+        state.onTime(reading.agreedTimeMicros());
+        reaper.onTime(reading.agreedTimeMicros());
+        index.onTime(new Stamp(reading.sequence(), reading.index()));
+        state.books.balance();
+    }
+
+    /** Ends one receipt or refunds one escrow, if any is due. */
     @Override
     public void onTime(Ordered cause, Context context) {
-        state.books.undone(); // as before a command
-        state.onTime(cause.agreedTimeMicros());
-        transactionCommands.onTime(cause.agreedTimeMicros());
-        escrowCommands.onTime(cause, context);
-        reaper.onTime(cause.agreedTimeMicros());
-        index.onTime(new Stamp(cause.sequence(), cause.index()));
+        state.books.undone();
+        if (!transactionCommands.endNextReceipt(cause.agreedTimeMicros())) {
+            escrowCommands.refundNext(cause, context);
+        }
         state.books.balance();
     }
 

@@ -80,15 +80,16 @@ class EscrowTest {
 
     @Test
     void aDeadlineRefundsABoundedNumberAtATimeAndTheLateOnesCannotBeReleased() {
-        int escrows = EscrowCommands.REFUNDS_PER_TICK_MAX + 1;
+        int escrows = 1_000;
         cast.done(Cast.MINT, new Mint(1, escrows, CAROL.id()));
         for (int i = 0; i < escrows; i++) {
             cast.done(CAROL, new OpenEscrow(List.of(spend(4 + i, 0, BOB)), DEADLINE_MICROS));
         }
         cast.harness.advanceTo(DEADLINE_MICROS);
-        assertEquals(1, cast.ledger().supply().escrowed());
+        assertTrue(cast.ledger().supply().escrowed() > 0);
         EscrowId last = EscrowId.of(new OperationId(CAROL.id(), escrows));
         cast.refused(LedgerStatus.DEADLINE_PASSED, CAROL, new Money.Release(last));
+        cast.refused(LedgerStatus.NOT_THE_PAYEE, CAROL, new Money.Refund(last));
         cast.harness.advanceTo(DEADLINE_MICROS + 1);
         assertEquals(0, cast.ledger().supply().escrowed());
     }

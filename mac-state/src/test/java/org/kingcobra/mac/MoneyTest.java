@@ -11,6 +11,7 @@ import static org.kingcobra.mac.Cast.spend;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,9 +22,11 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Redeem;
@@ -43,6 +46,7 @@ class MoneyTest {
 
     private final List<Object> answers = new ArrayList<>();
     private Function<Invocation, ?> next = call -> true;
+    private WorkMeter shopWork = new WorkMeter();
 
     private final Cast cast = Cast.withThreeCoins(
             new Mount(
@@ -50,6 +54,7 @@ class MoneyTest {
                     "relay",
                     space -> (command, context) -> context.forward(NamedRequest.TAG, command.payload())),
             Services.mount("shop", service -> {
+                shopWork = service.space().work();
                 service.command(Run.class, (run, call) -> answers.add(next.apply(call)));
                 service.on(
                         EscrowRefunded.class,
@@ -158,6 +163,37 @@ class MoneyTest {
         viaShop(ALICE, new Money.Release(escrow));
         assertEquals(List.of(20L, 63L, 37L), balances());
         refused(LedgerStatus.ESCROW_UNKNOWN, () -> viaShop(ALICE, new Money.Release(escrow)));
+    }
+
+    @Test
+    void aTimerReleasesAnEscrowBeforeItsDeadlineAfterAnOutage() {
+        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 37, Duration.ofHours(1)))
+                .escrow();
+        inShop(BOB, call -> call.after(Duration.ofMinutes(30), new Run()));
+        next = call -> call.call(new Money.Release(escrow));
+
+        cast.harness.advanceTo(Instant.EPOCH.plus(Duration.ofMinutes(90)));
+
+        assertEquals(List.of(20L, 63L, 37L), balances());
+    }
+
+    @Test
+    void aPayerCannotOvertakeTheReleaseOfItsEscrowInABacklog() {
+        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 37, Duration.ofHours(1)))
+                .escrow();
+        inShop(BOB, call -> call.after(Duration.ofMinutes(10), new Run()));
+        inShop(BOB, call -> call.after(Duration.ofMinutes(30), new Run()));
+        next = call -> {
+            shopWork.count(EnvelopeWork.CLIENT_STEPS_MAX);
+            return true;
+        };
+        cast.harness.advanceTo(Instant.EPOCH.plus(Duration.ofMinutes(90)));
+
+        refused(LedgerStatus.HELD_BY_A_SERVICE, () -> cast.harness.client(BOB).call(new Money.Refund(escrow)));
+
+        next = call -> call.call(new Money.Release(escrow));
+        cast.harness.advance(Duration.ofSeconds(1));
+        assertEquals(List.of(20L, 63L, 37L), balances());
     }
 
     @Test

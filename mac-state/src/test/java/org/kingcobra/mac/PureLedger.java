@@ -136,7 +136,11 @@ final class PureLedger {
 
     void advanceTo(ClientId replica, long micros) {
         nowMicros = micros;
-        ledger.onTime(ordered(replica, ByteString.EMPTY), alone);
+        Ordered reading = ordered(replica, ByteString.EMPTY);
+        ledger.onClockReading(reading, alone);
+        do {
+            ledger.onTime(reading, alone);
+        } while (ledger.nextDueMicros() <= micros);
         journal.commit();
     }
 

@@ -74,7 +74,7 @@ public final class LoneLedger {
             batch.add(command(people[payer], RandomTransfers.command(transfers, people)));
             source.received(transfers);
         }
-        ledger.onTime(batch.get(0), Alone.INSTANCE);
+        ledger.onClockReading(batch.get(0), Alone.INSTANCE);
     }
 
     /** Executes that batch, and fails unless every transfer is done. */

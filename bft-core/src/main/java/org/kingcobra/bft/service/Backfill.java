@@ -61,7 +61,7 @@ final class Backfill<K, V> {
 
     /** Whether an entry may still await its rewrite. */
     boolean hasOldEntries() {
-        return nextDueMicros() == 0 || progress.get().failedIn() > 0;
+        return isRunning() || progress.get().failedIn() > 0;
     }
 
     private int version() {
@@ -78,8 +78,8 @@ final class Backfill<K, V> {
         return progress.get().failedIn() > 0 ? version() : newestChange();
     }
 
-    long nextDueMicros() {
-        return hasReached(wanted()) ? Long.MAX_VALUE : 0;
+    boolean isRunning() {
+        return !hasReached(wanted());
     }
 
     /** Ends the pass, because no old entry is left. */
@@ -95,7 +95,7 @@ final class Backfill<K, V> {
 
     /** Continues until the budget ends. An entry that fails stays as it is, so that it blocks no other. */
     void advance(Ordered reading, Context context, BooleanSupplier hasBudget) {
-        if (hasReached(wanted()) || !hasBudget.getAsBoolean()) {
+        if (!isRunning() || !hasBudget.getAsBoolean()) {
             return;
         }
         Progress start = progress.get();

@@ -1,10 +1,12 @@
 package org.kingcobra.bft.service;
 
 import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
@@ -27,7 +29,11 @@ final class DelayStarts {
     /** By the agreed time that the commands saw. */
     private final ReplicatedMap<Long, Long> starts;
 
+    /** The greatest correction. It is 0 while the readings are those of a manual clock. */
+    private final ReplicatedCell<Long> correctionMicrosMax;
+
     DelayStarts(StateSpace space) {
+        correctionMicrosMax = space.cell("$delay-correction", Codec.LONG, 0L);
         starts = space.map("$delay-starts", Codec.LONG, Codec.LONG);
     }
 
@@ -39,6 +45,10 @@ final class DelayStarts {
 
     /** On a reading that advances agreed time: start the new delays, but not before those of earlier commands. */
     void onReading(Context reading) {
+        long limitMicros = reading.runningClockMicros().isPresent() ? AGE_MICROS_MAX : 0;
+        if (correctionMicrosMax.get() != limitMicros) {
+            correctionMicrosMax.set(limitMicros);
+        }
         Map.Entry<Long, Long> newest = starts.view().lastEntry();
         if (newest == null || newest.getValue() != AWAITS_READING) {
             return;
@@ -56,7 +66,8 @@ final class DelayStarts {
     /** The corrected end of a delay that a command began at the agreed time {@code seenMicros}. */
     long endOf(long seenMicros, long uncorrectedEndMicros) {
         long ageMicros = starts.getOrDefault(seenMicros, latestStart(seenMicros)) - seenMicros;
-        return LongMath.saturatedAdd(uncorrectedEndMicros, Math.max(0, ageMicros));
+        return LongMath.saturatedAdd(
+                uncorrectedEndMicros, Longs.constrainToRange(ageMicros, 0, correctionMicrosMax.get()));
     }
 
     void forgetOld(long nowMicros) {

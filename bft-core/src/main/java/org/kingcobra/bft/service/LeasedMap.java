@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.kingcobra.bft.Context;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Leases;
@@ -64,7 +63,7 @@ public final class LeasedMap<K, V> {
                         false,
                         call));
         entries.put(key, value);
-        delays.begin(call.nowMicros(), idleMicros);
+        beginIdleTime(call);
     }
 
     /**
@@ -82,7 +81,7 @@ public final class LeasedMap<K, V> {
         SortKey sortKey = entries.sortKey(key);
         if (leases.owner(sortKey).isPresent()) {
             leases.use(sortKey, call.nowMicros());
-            delays.begin(call.nowMicros(), idleMicros);
+            beginIdleTime(call);
         }
     }
 
@@ -117,12 +116,23 @@ public final class LeasedMap<K, V> {
     }
 
     /** The entry that has been unused for longest, if it has expired. */
-    Optional<K> nextExpired(long nowMicros, Context reading) {
-        return leases.expired(nowMicros, 1).stream()
-                .findFirst()
-                .filter(key -> reading.runningClockMicros().isEmpty()
-                        || delays.endOf(nextExpiryMicros() - idleMicros, nextExpiryMicros()) <= nowMicros)
-                .map(entries.keyCodec()::decode);
+    Optional<K> nextExpired(long nowMicros) {
+        return leases.expired(nowMicros, 1).stream().findFirst().map(entries.keyCodec()::decode);
+    }
+
+    /** A lease that was opened before the group had a time counts from the first clock reading. */
+    void startUndatedLeases(long nowMicros) {
+        var unusedNone = leases.expired(nowMicros, 0);
+    }
+
+    void renew(K key, long nowMicros) {
+        leases.use(entries.sortKey(key), nowMicros);
+    }
+
+    private void beginIdleTime(Invocation call) {
+        if (!call.isDueWork()) {
+            delays.begin(call.nowMicros(), idleMicros);
+        }
     }
 
     String name() {
@@ -130,7 +140,10 @@ public final class LeasedMap<K, V> {
     }
 
     long nextExpiryMicros() {
-        return leases.nextExpiryMicros();
+        long endMicros = leases.nextExpiryMicros();
+        return endMicros == Long.MAX_VALUE || endMicros <= idleMicros
+                ? endMicros
+                : delays.endOf(endMicros - idleMicros, endMicros);
     }
 
     void expire(K key, Invocation call) {

@@ -354,7 +354,7 @@ class EventFollowerTest {
     void theStateAndThePositionsKeepTheirBytes() throws InterruptedException {
         write("a", "b", "c", "d");
         assertEquals(
-                "4-358c65e8d107e646 e24c7127",
+                "4-358c65e8d107e646 c24bda29",
                 page(fromOldest()).position() + " "
                         + group.stateRoots()
                                 .getOrDefault(Diary.NAME, Digest.ZERO)

@@ -1,32 +1,46 @@
 package org.kingcobra.bft.service;
 
+import static com.google.common.base.Preconditions.checkState;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** Timers that set their successors, in a harness and in a group. */
+/** Chains of timers and backlogs, in a harness and in a group. */
 class DueWorkTest {
     record Start(Duration period) implements Command<Instant> {}
+
+    record Flood(int timers) implements Command<Answer.Done> {}
 
     record Tick(Instant due, Duration period) {}
 
@@ -70,9 +84,92 @@ class DueWorkTest {
     }
 
     @Test
-    void aTimerThatSetsItselfForTheSameTimeFiresOnceInEachReading() {
-        started(Duration.ZERO).advance(Duration.ofSeconds(1));
+    void anEndlessChainIsReportedOnceAndThenFiresOnceInEachReading() {
+        ServiceHarness harness = started(Duration.ZERO);
+        harness.advance(Duration.ofSeconds(2));
+        assertEquals(10_001, Collections.frequency(ticks, Instant.EPOCH));
+
+        ticks.clear();
+        harness.advance(Duration.ofSeconds(1));
+
         assertEquals(5, ticks.size());
+        assertEquals(1, harness.refusedTimers().size());
+        assertTrue(harness.refusedTimers().get(0).message().contains("after 10000 overdue runs in a row"));
+    }
+
+    @Test
+    void aChainThroughTwoServicesHasTheSameLimit() {
+        record Ping() {}
+        record Pong() {}
+        ServiceHarness harness = ServiceHarness.with(
+                Services.mount("ping", service -> {
+                    service.action(Flood.class, (flood, call) -> call.after(Duration.ZERO, new Ping()));
+                    service.on(Pong.class, (pong, call) -> call.after(Duration.ZERO, new Ping()));
+                    service.timer(Ping.class, (ping, call) -> call.broadcast(ping));
+                    return service;
+                }),
+                Services.mount("pong", service -> {
+                    service.on(Ping.class, (ping, call) -> call.after(Duration.ZERO, new Pong()));
+                    service.timer(Pong.class, (pong, call) -> call.broadcast(pong));
+                    return service;
+                }));
+        harness.client("ann").call(new Flood(1));
+        harness.advance(Duration.ofSeconds(2));
+        assertEquals(1, harness.refusedTimers().size());
+    }
+
+    @Test
+    void aBacklogDelaysTheLaterTimersOfOthersButNotTheirCommands() {
+        ServiceHarness harness = ServiceHarness.with(meter, Services.mount("flood", service -> {
+            service.action(
+                    Flood.class,
+                    (flood, call) ->
+                            IntStream.range(0, flood.timers()).forEach(i -> call.after(Duration.ofSeconds(1), flood)));
+            service.timer(Flood.class, (flood, call) -> service.spend(EnvelopeWork.CLIENT_STEPS_MAX / 2));
+            return service;
+        }));
+        harness.client("eve").call(new Flood(20));
+        harness.client("ann").call(new Start(Duration.ofMinutes(1)));
+
+        for (int reading = 0; reading < 10; reading++) {
+            Instant now = Instant.ofEpochSecond(90 + reading);
+            harness.advanceTo(now);
+            assertEquals(now, harness.client("bob").call(new Start(Duration.ofDays(1))));
+            assertEquals(List.of(), ticks);
+        }
+        harness.advanceTo(Instant.ofEpochSecond(100));
+
+        assertEquals(List.of(Instant.ofEpochSecond(60)), ticks);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aServiceThatDoesNotDoItsDueWorkHoldsUpNoOther(boolean isThrowing) {
+        ServiceHarness harness = ServiceHarness.with(meter, new Mount(1, "stuck", space -> new Service() {
+            @Override
+            public Reply apply(Ordered command, Context context) {
+                return Reply.DONE;
+            }
+
+            @Override
+            public void onTime(Ordered cause, Context context) {
+                checkState(!isThrowing, "a bug");
+            }
+
+            @Override
+            public long nextDueMicros() {
+                return 1;
+            }
+        }));
+        harness.client("ann").call(new Start(Duration.ofSeconds(1)));
+
+        if (isThrowing) {
+            assertThrows(IllegalStateException.class, () -> harness.advanceTo(2_000_000));
+        } else {
+            harness.advanceTo(2_000_000);
+        }
+
+        assertEquals(List.of(Instant.ofEpochSecond(1), Instant.ofEpochSecond(2)), ticks);
     }
 
     /** Ten periods would last longer than the test waits, and the clock advances by less than those. */

@@ -224,11 +224,43 @@ class TimersTest {
 
     @Test
     void aLocalScheduleMakesUpForEachMissedDate() {
-        handler = call -> call.require(call.now().isAfter(START.plus(Duration.ofDays(3))), Refusal.NOT_YET);
+        handler = call -> call.require(call.now().isAfter(START.plus(Duration.ofDays(2))), Refusal.NOT_YET);
         every(billing().zone.daily(LocalTime.MIDNIGHT));
         group.advanceTo(Invocation.micros(START.plus(Duration.ofDays(3))));
-        group.advance(Duration.ofSeconds(2));
         assertRuns("2027-03-27T00:00+01:00", "2027-03-28T00:00+01:00", "2027-03-29T00:00+02:00");
+    }
+
+    @Test
+    void aLaterTimerDoesNotOvertakeMissedDates() {
+        every(billing().zone.daily(LocalTime.MIDNIGHT));
+        act(call -> call.after(Duration.ofDays(2), new Due("end ")));
+        group.advanceTo(START.plus(Duration.ofDays(3)));
+        assertRuns(
+                "2027-03-27T00:00+01:00",
+                "2027-03-28T00:00+01:00",
+                "end 2027-03-28T14:00+02:00",
+                "2027-03-29T00:00+02:00");
+    }
+
+    @Test
+    void aLateTimerSeesItsDueTimeAndItsLateness() {
+        handler = call -> runs.add(call.now() + " " + call.lateness());
+        act(call -> {
+            assertEquals(Duration.ZERO, call.lateness());
+            call.after(Duration.ofMinutes(30), new Due(""));
+        });
+        group.advanceTo(START.plus(Duration.ofMinutes(90)));
+        assertRuns("2027-03-26T12:30:00Z PT1H", "2027-03-26T13:30+01:00");
+    }
+
+    @Test
+    void aLeaseAndATimerEndInTheOrderOfTheirCorrectedTimes() {
+        act(call -> billing().leases.open("desk", "", call, Refusal.NO, Refusal.NO));
+        act(call -> call.at(START.plusSeconds(65), new Due("")));
+        act(call -> call.at(START.plusSeconds(67), new Due("")));
+        runsAt(2_000);
+        runsAt(3_600_000);
+        assertRuns("2027-03-26T13:01:05+01:00", "desk", "2027-03-26T13:01:07+01:00");
     }
 
     @Test

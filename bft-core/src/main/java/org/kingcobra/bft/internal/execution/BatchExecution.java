@@ -18,6 +18,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.internal.governance.PartyKeys;
@@ -296,45 +297,54 @@ final class BatchExecution {
             return new Transition(reply, context.publications());
         }
         check(now > command.agreedTimeMicros(), "agreed time went from %s to %s", command.agreedTimeMicros(), now);
-        return notifyTimeAdvanced(at(now, command), reply);
+        return advanceTime(at(now, command), reply);
     }
 
     /**
-     * Reports to every service that agreed time has advanced. Each call is atomic, so a failing service stops neither
-     * the clock nor the other services.
+     * Reports a clock reading to every service, and runs the work that is due. Each call is atomic, so a failing service stops
+     * neither the clock nor the other services.
      */
-    private Transition notifyTimeAdvanced(Ordered command, Reply reading) {
-        Reply reply = reading;
-        List<CommandContext.Publication> publications = new ArrayList<>();
+    private Transition advanceTime(Ordered reading, Reply reply) {
+        List<Transition> calls = new ArrayList<>();
         for (int position = 0; position < env.services().count(); position++) {
-            Transition notified = notifyTimeAdvanced(command, position);
-            env.requests().end(notified.reply(), notified.publications());
-            publications.addAll(notified.publications());
-            if (notified.reply().is(CoreStatus.SERVICE_FAILED)) {
-                reply = Reply.ended(CoreStatus.SERVICE_FAILED, notified.reply().result());
-            }
+            calls.add(notifyOfTime(position, reading, Service::onClockReading));
         }
+        new DueWork(env, sequence, listener, (position, timeMicros) -> {
+                    Transition call = notifyOfTime(position, at(timeMicros, reading), Service::onTime);
+                    calls.add(call);
+                    return call.reply().isDone();
+                })
+                .runUntil(reading.agreedTimeMicros());
         env.state()
                 .sweeps
                 .takeStep(env.services())
-                .ifPresent(step -> guarded(CoreState.NAME, new CommandContext(env, command), () -> {
+                .ifPresent(step -> guarded(CoreState.NAME, new CommandContext(env, reading), () -> {
                     step.run();
                     return new Transition(Reply.DONE, List.of());
                 }));
-        return new Transition(reply, publications);
+        return new Transition(
+                calls.stream()
+                        .map(Transition::reply)
+                        .filter(each -> each.is(CoreStatus.SERVICE_FAILED))
+                        .findFirst()
+                        .map(failure -> Reply.ended(CoreStatus.SERVICE_FAILED, failure.result()))
+                        .orElse(reply),
+                calls.stream().flatMap(call -> call.publications().stream()).toList());
     }
 
-    private Transition notifyTimeAdvanced(Ordered command, int position) {
-        CommandContext context = new CommandContext(env, command);
-        return guarded(env.services().name(position), context, () -> {
+    private Transition notifyOfTime(int position, Ordered cause, CommandContext.TimeCallback callback) {
+        CommandContext context = new CommandContext(env, cause);
+        Transition call = guarded(env.services().name(position), context, () -> {
             long stepsBefore = env.journal().work().stepsLeft();
-            Reply reply = context.notifyTimeAdvanced(position);
+            Reply reply = context.notifyOfTime(position, callback);
             dueSteps += stepsBefore - env.journal().work().stepsLeft();
             if (!reply.effective()) {
                 throw new IllegalStateException("a service refused what follows from the time: " + reply);
             }
             return new Transition(reply, context.publications());
         });
+        env.requests().end(call.reply(), call.publications());
+        return call;
     }
 
     private Ordered at(long agreedTimeMicros, Ordered command) {

@@ -8,13 +8,13 @@ import org.kingcobra.bft.internal.text.SafeText;
  *
  * @param service the name of its mount
  * @param during the timer or the expiry that was refused
- * @param consequence whether the work is repeated, for people
+ * @param consequence what is undone, and whether the work is repeated, for people
  */
 public record RefusedWork(String service, String during, Reply refusal, String consequence) {
     /** The line for the log. An explanation can hold a client's text. */
     public String message() {
         return "service " + service + " refused " + during + " ("
                 + SafeText.line((refusal.statusName() + " " + refusal.explanation()).strip())
-                + "), so its changes are undone: " + consequence;
+                + "): " + consequence;
     }
 }

@@ -49,6 +49,9 @@ public interface Dispatcher extends Service, ServiceAdapter {
     /** Whether the active version has declared that this refusal only means "not yet". */
     boolean isTemporary(Reply refusal);
 
+    /** Whether a migration or a new index has entries left to rewrite. That work has no due time, and needs clock readings. */
+    boolean isBackfilling();
+
     /**
      * The explanation of the refusal, if the active version has this request or event with types that the hashes do not
      * fit.

@@ -83,7 +83,7 @@ class FailureLogTest {
         assertEquals(1, write(1, 0));
         log.warn(List.of(), TimeUnit.SECONDS.toNanos(10));
         assertEquals(
-                "replica 0: service counter refused a timer (KEY_TOO_LONG), so its changes are undone: it has ended",
+                "replica 0: service counter refused a timer (KEY_TOO_LONG): it has ended",
                 lines.get(0).getMessage());
         assertEquals(
                 "replica 0: at least 15 more timers or expiries were refused, and are not logged",

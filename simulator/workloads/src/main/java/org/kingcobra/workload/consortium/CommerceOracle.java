@@ -9,6 +9,8 @@ import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -215,7 +217,7 @@ final class CommerceOracle {
         } else if (request instanceof Deliver goods) {
             market.deliver(market.awaiting(client, goods.request()));
         } else if (request instanceof DeclineRequest decline) {
-            fail(market.awaiting(client, decline.request()), state);
+            decline(market.awaiting(client, decline.request()), state);
         } else if (request instanceof AcceptGoods accept) {
             settled.add(market.pay(market.disputable(client, accept.request())));
         } else if (request instanceof Dispute dispute) {
@@ -223,27 +225,33 @@ final class CommerceOracle {
         }
     }
 
-    private void fail(ModelSales.Sale sale, BatchExecutor state) {
-        boolean isPassedOn = state.service(RequestService.class)
-                        .request(sale.id())
-                        .orElseThrow()
-                        .state()
-                == RequestState.OPEN;
+    private void decline(ModelSales.Sale sale, BatchExecutor state) {
+        RequestState after = state.service(RequestService.class)
+                .request(sale.id())
+                .orElseThrow()
+                .state();
+        fail(sale, /* isPassedOn= */ after == RequestState.OPEN, state);
+    }
+
+    private void fail(ModelSales.Sale sale, boolean isPassedOn, BatchExecutor state) {
         market.fail(sale, isPassedOn || !mayLackRoom(sale.id().buyer(), 1, state), state);
     }
 
     /** Ends a batch. No batch has both a clock reading and a step of a trade. */
     void endBatch(List<Object> events, BatchExecutor state) {
         boolean hasAdvanced = state.agreedTimeMicros() > market.nowMicros.get();
-        market.advanceTo(state.agreedTimeMicros());
+        market.nowMicros.set(state.agreedTimeMicros());
         for (Object event : events) {
             if (event instanceof Received received) {
                 purses.received(received.payment());
             } else if (event instanceof RequestOpened opened && hasAdvanced) {
-                fail(due(opened.request().id(), ModelSales.SaleStage.ORDERED), state);
+                fail(due(opened.request().id(), ModelSales.SaleStage.ORDERED), /* isPassedOn= */ true, state);
             } else if (event instanceof RequestClosed closed && hasAdvanced) {
-                fail(due(closed.request().id(), ModelSales.SaleStage.ORDERED), state);
+                fail(due(closed.request().id(), ModelSales.SaleStage.ORDERED), /* isPassedOn= */ false, state);
             } else if (event instanceof Verdict verdict && verdict.ground() instanceof Verdict.Decision decision) {
+                if (hasAdvanced) {
+                    market.runAt(ChronoUnit.MICROS.between(Instant.EPOCH, verdict.at()));
+                }
                 settled.add(market.decide(market.sale(decision.request().orElseThrow()), decision.outcome()));
             } else if (event instanceof TradeSettled actual) {
                 expect(
@@ -255,6 +263,9 @@ final class CommerceOracle {
                         actual);
             }
         }
+        market.endDueWork(state.activeServices().values().stream()
+                .mapToLong(service -> service.nextDueMicros() - 1)
+                .reduce(state.agreedTimeMicros(), Math::min));
         Breach.unless(settled.isEmpty(), DEADLINES_ARE_MET, "no event announces %s", settled);
         if (!sent.isEmpty() && (hasChanged || hasAdvanced)) {
             compareSales(state);
@@ -270,6 +281,7 @@ final class CommerceOracle {
                 DEADLINES_ARE_MET,
                 "a timer ends %s too early",
                 id);
+        market.runAt(sale.dueMicros());
         return sale;
     }
 

@@ -89,7 +89,10 @@ final class ConsortiumOracle {
     record Outcome(Execution execution, List<HistoryReplay.Call> calls, SortedMap<String, Digest> roots, int mark) {}
 
     /** The facts after one operation. */
-    private record Facts(long nowMicros, ConfigurationChain chain) {}
+    private record Facts(long nowMicros, ConfigurationChain chain, List<DueRun> dueRuns) {}
+
+    /** One piece of due work that the executor has run. */
+    private record DueRun(String service, long dueMicros) {}
 
     final PartyModel parties;
     final FactoringModel model;
@@ -374,18 +377,27 @@ final class ConsortiumOracle {
     }
 
     /** The comparison of one batch with the models. */
-    private final class Judging {
+    private final class Judging implements BatchExecutor.OperationListener {
         private final Map<OperationId, Facts> facts = new LinkedHashMap<>();
         private final List<HistoryReplay.Call> calls = new ArrayList<>();
+        private final List<DueRun> dueRuns = new ArrayList<>();
         private final Execution execution;
         private long steps;
         private long leastSteps;
 
         Judging(DecidedBatch batch) {
-            execution = reference.apply(
-                    batch,
-                    (id, operation, reply) ->
-                            facts.put(id, new Facts(reference.agreedTimeMicros(), reference.configurations())));
+            execution = reference.apply(batch, this);
+        }
+
+        @Override
+        public void ranDueWork(String service, long dueMicros) {
+            dueRuns.add(new DueRun(service, dueMicros));
+        }
+
+        @Override
+        public void executed(OperationId id, RequestedOperation operation, Reply reply) {
+            facts.put(id, new Facts(reference.agreedTimeMicros(), reference.configurations(), List.copyOf(dueRuns)));
+            dueRuns.clear();
         }
 
         void judge(List<Envelope> envelopes) {
@@ -453,11 +465,12 @@ final class ConsortiumOracle {
                 long dueMicros = requireNonNull(reference.activeServices().get(Factoring.NAME))
                         .nextDueMicros();
                 Breach.unless(
-                        dueMicros == model.nextDueMicros(version) && reference.nextDueMicros() <= dueMicros,
+                        dueMicros == model.nextDueMicros()
+                                && reference.nextDueMicros() <= (model.isBackfilling(version) ? 0 : dueMicros),
                         DEADLINES_ARE_MET,
                         "the next work is due at %s instead of %s",
                         dueMicros,
-                        model.nextDueMicros(version));
+                        model.nextDueMicros());
             }
         }
 
@@ -469,13 +482,43 @@ final class ConsortiumOracle {
                 parties.follow(after.chain());
                 if (after.nowMicros() > nowMicros) {
                     nowMicros = after.nowMicros();
-                    model.onTime(
-                            callOf(envelope.operationId(0), /* hasQuota= */ false),
+                    model.onClockReading(
+                            version,
                             CoreCommands.runningClockMicros(
                                     envelope.operations().get(0).payload()));
+                    judgeDueWork(after.dueRuns(), callOf(envelope.operationId(0), /* hasQuota= */ false));
                 }
                 record(envelope, 0, reply);
             }
+        }
+
+        /** The budget is shared with services that have no exact model. So the model checks the order, and takes the amount as given. */
+        private void judgeDueWork(List<DueRun> runs, ModelCall reading) {
+            long doneMicros = 0;
+            int costlyRuns = 0;
+            for (DueRun run : runs) {
+                boolean isModelled = run.service().equals(Factoring.NAME);
+                long modelMicros = model.nextDueMicros();
+                Breach.unless(
+                        run.dueMicros() >= doneMicros
+                                && run.dueMicros() <= nowMicros
+                                && (isModelled ? run.dueMicros() == modelMicros : run.dueMicros() <= modelMicros),
+                        DEADLINES_ARE_MET,
+                        "%s runs out of order: after work of %s, while the model's next work is due at %s",
+                        run,
+                        doneMicros,
+                        modelMicros);
+                Breach.unless(costlyRuns < 2, DEADLINES_ARE_MET, "%s exceeds the budget of a clock reading", run);
+                doneMicros = run.dueMicros();
+                costlyRuns += isModelled && model.runDueWork(reading) ? 1 : 0;
+            }
+            Breach.unless(
+                    model.nextDueMicros() > nowMicros
+                            || costlyRuns == 2
+                            || runs.stream().anyMatch(run -> !run.service().equals(Factoring.NAME)),
+                    DEADLINES_ARE_MET,
+                    "work of %s waits, although the clock reading has budget left",
+                    model.nextDueMicros());
         }
 
         private void record(Envelope envelope, int index, Reply reply) {

@@ -290,32 +290,36 @@ final class FactoringModel {
         book(book).put(id, Invoice.blank(id, call.party()), call);
     }
 
-    /** On a clock reading that advances agreed time: fire timers, end leases, and continue the backfills. */
-    void onTime(ModelCall reading, OptionalLong runningClockMicros) {
+    /** On a clock reading that advances agreed time: start the new delays, and continue the backfills. */
+    void onClockReading(int version, OptionalLong runningClockMicros) {
         delays.onReading(runningClockMicros);
-        timers.fire(reading.nowMicros(), (client, reminder) -> {
-            ModelCall call = reading.as(parties.requester(client));
-            putBlank(Book.DRAFTS, reminder.number(), call);
-            changed(new InvoiceChanged(reminder.number(), "due"), call);
-            if (reminder.repeats()) {
-                timers.set(new Remind(0, FactoringApi.Timing.AFTER, reminder.repetition()), call);
-            }
-            reminder.end(call.nowMicros());
-            return Reply.DONE;
-        });
-        desks.expire(reading);
-        delays.forgetOld(reading.nowMicros());
         for (ModelBook book : books.values()) {
-            if (!book.backfill(reading.version())) {
+            if (!book.backfill(version)) {
                 return;
             }
         }
     }
 
-    long nextDueMicros(int version) {
-        return books.values().stream()
-                .mapToLong(book -> book.nextDueMicros(version))
-                .reduce(Math.min(timers.nextDueMicros(), desks.nextDueMicros()), Math::min);
+    /** Runs the work of {@link #nextDueMicros}, and returns whether it has taken half of the reading's budget. */
+    boolean runDueWork(ModelCall reading) {
+        ModelCall due = reading.at(nextDueMicros());
+        delays.forgetOld(due.nowMicros());
+        if (desks.nextDueMicros() < timers.nextDueMicros()) {
+            desks.expireNext(due, reading.nowMicros());
+            return false;
+        }
+        return timers.runNext(reading.nowMicros(), client -> due.as(parties.requester(client)), (reminder, call) -> {
+            putBlank(Book.DRAFTS, reminder.number(), call);
+            changed(new InvoiceChanged(reminder.number(), "due"), call);
+        });
+    }
+
+    long nextDueMicros() {
+        return Math.min(timers.nextDueMicros(), desks.nextDueMicros());
+    }
+
+    boolean isBackfilling(int version) {
+        return books.values().stream().anyMatch(book -> !book.hasReached(version));
     }
 
     /** On a recovery: continue ids from its time, so that none from a dropped batch is given out again. */

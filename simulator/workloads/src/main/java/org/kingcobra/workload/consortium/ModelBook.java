@@ -165,10 +165,6 @@ final class ModelBook {
         return pass.get().target() == version ? pass.get() : new Pass(version, LOWEST);
     }
 
-    long nextDueMicros(int version) {
-        return hasReached(version) ? Long.MAX_VALUE : 0;
-    }
-
     /** Rewrites old entries up to a costly one, and passes over those that fail. Returns whether work is left for the next book. */
     boolean backfill(int version) {
         if (hasReached(version)) {

@@ -19,6 +19,10 @@ record ModelCall(Requester caller, OperationId cause, long sequence, long nowMic
         return Factoring.party(caller);
     }
 
+    ModelCall at(long dueMicros) {
+        return new ModelCall(caller, cause, sequence, dueMicros, version, hasQuota);
+    }
+
     ModelCall as(Requester other) {
         return new ModelCall(other, cause, sequence, nowMicros, version, hasQuota);
     }

@@ -12,11 +12,12 @@ final class ModelDelays {
     private final ModelJournal journal;
     private final TreeMap<Long, Long> startsBySeen = new TreeMap<>();
     private final ModelJournal.Cell<OptionalLong> unstarted;
-    private boolean isRunning;
+    private final ModelJournal.Cell<Boolean> isRunning;
 
     ModelDelays(ModelJournal journal) {
         this.journal = journal;
         this.unstarted = journal.cell(OptionalLong.empty());
+        this.isRunning = journal.cell(false);
     }
 
     void begin(long nowMicros) {
@@ -24,7 +25,7 @@ final class ModelDelays {
     }
 
     void onReading(OptionalLong runningClockMicros) {
-        isRunning = runningClockMicros.isPresent();
+        isRunning.set(runningClockMicros.isPresent());
         unstarted
                 .get()
                 .ifPresent(seen -> runningClockMicros.ifPresent(clock -> journal.put(
@@ -36,13 +37,8 @@ final class ModelDelays {
         unstarted.set(OptionalLong.empty());
     }
 
-    /** Whether the current reading is of a running clock. */
-    boolean isRunning() {
-        return isRunning;
-    }
-
     long correctionMicros(long seenMicros) {
-        return isRunning
+        return isRunning.get() && !unstarted.get().equals(OptionalLong.of(seenMicros))
                 ? Math.max(0, startsBySeen.getOrDefault(seenMicros, seenMicros + AGE_MICROS_MAX) - seenMicros)
                 : 0;
     }

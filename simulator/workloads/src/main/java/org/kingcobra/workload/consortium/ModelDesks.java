@@ -74,22 +74,24 @@ final class ModelDesks {
     }
 
     long nextDueMicros() {
-        return leases.values().stream()
-                .mapToLong(each -> each.usedMicros() + TERMS.idleMicros())
-                .min()
-                .orElse(Long.MAX_VALUE);
+        return leases.isEmpty()
+                ? Long.MAX_VALUE
+                : oldest().usedMicros() + TERMS.idleMicros() + delays.correctionMicros(oldest().usedMicros());
     }
 
-    void expire(ModelCall reading) {
-        while (nextDueMicros() <= reading.nowMicros()) {
-            Lease oldest = Collections.min(leases.values(), Comparator.comparingLong(Lease::usedMicros));
-            if (nextDueMicros() + delays.correctionMicros(oldest.usedMicros()) > reading.nowMicros()) {
-                return;
-            } else if (oldest.number() == Factoring.FRONT_DESK) {
-                occupy(oldest.number(), oldest.desk(), reading);
-            } else {
-                end(oldest, /* hasExpired= */ true, reading.as(Requester.of(oldest.owner(), Optional.empty())));
-            }
+    private Lease oldest() {
+        return Collections.min(leases.values(), Comparator.comparingLong(Lease::usedMicros));
+    }
+
+    void expireNext(ModelCall due, long agreedMicros) {
+        Lease oldest = oldest();
+        if (oldest.number() == Factoring.FRONT_DESK) {
+            journal.put(
+                    leases,
+                    oldest.number(),
+                    new Lease(oldest.number(), oldest.desk(), oldest.owner(), oldest.openedMicros(), agreedMicros));
+        } else {
+            end(oldest, /* hasExpired= */ true, due.as(Requester.of(oldest.owner(), Optional.empty())));
         }
     }
 }

@@ -98,6 +98,12 @@ final class ModelSales {
     final ModelJournal.Cell<Long> nowMicros;
     final ModelJournal.Cell<Long> burnt;
 
+    /** The due time of the timer that the model follows; agreed time between timers. */
+    private final ModelJournal.Cell<Long> seenMicros;
+
+    /** The escrows up to this time are refunded. It is behind agreed time in a backlog. */
+    private final ModelJournal.Cell<Long> refundedMicros;
+
     private final ModelJournal journal;
     private final ModelPurses purses;
     private final Map<Letdown, Long> setbackEndsMicros = new LinkedHashMap<>();
@@ -106,6 +112,8 @@ final class ModelSales {
         this.journal = journal;
         this.purses = purses;
         nowMicros = journal.cell(0L);
+        seenMicros = journal.cell(0L);
+        refundedMicros = journal.cell(0L);
         burnt = journal.cell(0L);
     }
 
@@ -131,7 +139,7 @@ final class ModelSales {
     }
 
     private boolean isEscrowed(Sale sale) {
-        return nowMicros.get() < sale.escrowEndMicros();
+        return refundedMicros.get() < sale.escrowEndMicros();
     }
 
     long escrowed(ClientId key) {
@@ -241,7 +249,7 @@ final class ModelSales {
         return fitting.stream()
                 .filter(quote -> isCovered(quote, buyer))
                 .min(Comparator.comparing((Quotation quote) ->
-                                setbackEndsMicros.getOrDefault(letdown(quote, buyer), 0L) > nowMicros.get())
+                                setbackEndsMicros.getOrDefault(letdown(quote, buyer), 0L) > seenMicros.get())
                         .thenComparingLong(Quotation::price))
                 .orElseThrow(() -> new RefusedException(MarketStatus.WARRANTY_NOT_COVERED));
     }
@@ -252,7 +260,7 @@ final class ModelSales {
     }
 
     private void setBack(Sale sale) {
-        journal.put(setbackEndsMicros, letdown(sale.quote(), sale.id().buyer()), nowMicros.get() + HOUR_MICROS);
+        journal.put(setbackEndsMicros, letdown(sale.quote(), sale.id().buyer()), seenMicros.get() + HOUR_MICROS);
     }
 
     private void assign(RequestId id, Buy order, Quotation quote, List<String> tried) {
@@ -365,8 +373,18 @@ final class ModelSales {
         return new TradeSettled(sale.id(), sale.quote().price(), /* isPaidToSeller= */ false, lost);
     }
 
-    void advanceTo(long micros) {
-        sales.values().stream().filter(sale -> sale.escrowEndMicros() <= micros).forEach(this::unlock);
-        nowMicros.set(micros);
+    /** Follows a timer. The ledger has refunded the escrows that were due before it. */
+    void runAt(long dueMicros) {
+        sales.values().stream()
+                .filter(sale -> sale.escrowEndMicros() <= dueMicros)
+                .forEach(this::unlock);
+        refundedMicros.set(Math.max(refundedMicros.get(), dueMicros));
+        seenMicros.set(dueMicros);
+    }
+
+    /** Ends a batch, after which all due work up to a time has run. */
+    void endDueWork(long doneMicros) {
+        runAt(doneMicros);
+        seenMicros.set(nowMicros.get());
     }
 }

@@ -1,14 +1,15 @@
 package org.kingcobra.workload.consortium;
 
-import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
@@ -33,9 +34,11 @@ final class ModelTimers {
             Remind remind,
             int failures,
             long delayFromMicros,
+            int overdueRuns,
             boolean hasMoved) {
-        Waiting moved(long due, long scheduled, int repeats) {
-            return new Waiting(id, due, scheduled, client, remind, repeats, 0, true);
+        Waiting moved(long due, long scheduled, int repeats, long agreedMicros) {
+            return new Waiting(
+                    id, due, scheduled, client, remind, repeats, 0, due > agreedMicros ? 0 : overdueRuns + 1, true);
         }
 
         long periodMicros() {
@@ -58,6 +61,7 @@ final class ModelTimers {
             ByteString body,
             int failures,
             long delayFromMicros,
+            int overdueRuns,
             Optional<ChargedRun> run) {}
 
     private record ChargedRun(long scheduledMicros, long periodMicros, Optional<ChargedDate> local) {}
@@ -90,6 +94,10 @@ final class ModelTimers {
     }
 
     TimerId set(Remind remind, ModelCall call) {
+        return set(remind, 0, call);
+    }
+
+    private TimerId set(Remind remind, int overdueRuns, ModelCall call) {
         lastNumber.set(lastNumber.get() + 1);
         long now = call.nowMicros();
         long delay = remind.delayMicros();
@@ -99,7 +107,7 @@ final class ModelTimers {
             delays.begin(now);
         }
         TimerId id = new TimerId(due, lastNumber.get());
-        Waiting timer = new Waiting(id, due, due, call.client(), remind, 0, isDelay ? now : 0, false);
+        Waiting timer = new Waiting(id, due, due, call.client(), remind, 0, isDelay ? now : 0, overdueRuns, false);
         storage.write(id, chargeFor(timer), call);
         journal.put(byNumber, id.number(), timer);
         return id;
@@ -116,7 +124,14 @@ final class ModelTimers {
         ByteString body = codec.encode(timer.remind().reminder());
         return ModelStorage.chargeFor(
                         timer.id(),
-                        new Charged(timer.client(), codec.name(), body, timer.failures(), timer.delayFromMicros(), run))
+                        new Charged(
+                                timer.client(),
+                                codec.name(),
+                                body,
+                                timer.failures(),
+                                timer.delayFromMicros(),
+                                timer.overdueRuns(),
+                                run))
                 + (run.isPresent() ? ModelStorage.chargeFor(timer.id().number(), timer.dueMicros()) : 0);
     }
 
@@ -129,39 +144,47 @@ final class ModelTimers {
         return byNumber.values().stream().mapToLong(Waiting::dueMicros).min().orElse(Long.MAX_VALUE);
     }
 
-    void fire(long nowMicros, BiFunction<ClientId, Reminder, Reply> handler) {
-        for (Waiting timer : List.copyOf(byNumber.values())) {
-            if (delays.isRunning() && timer.delayFromMicros() > 0 && timer.dueMicros() <= nowMicros) {
-                long end = timer.dueMicros() + delays.correctionMicros(timer.delayFromMicros());
-                keep(timer.moved(end, end, 0));
-            }
+    /**
+     * Corrects the delay of the first timer, or fires it. Returns whether a costly run took place.
+     *
+     * @param callOf the circumstances of a run for its client
+     */
+    boolean runNext(long agreedMicros, Function<ClientId, ModelCall> callOf, BiConsumer<Reminder, ModelCall> handler) {
+        Waiting timer = Collections.min(byNumber.values(), Comparator.comparingLong(Waiting::dueMicros));
+        long now = timer.dueMicros();
+        long end = now + (timer.delayFromMicros() > 0 ? delays.correctionMicros(timer.delayFromMicros()) : 0);
+        if (end > now) {
+            keep(timer.moved(end, end, 0, /* agreedMicros= */ now));
+            return false;
         }
-        int costly = 0;
-        for (Waiting timer :
-                ImmutableList.sortedCopyOf(Comparator.comparingLong(Waiting::dueMicros), byNumber.values())) {
-            if (timer.dueMicros() > nowMicros || costly == 2) {
-                return;
+        Reminder reminder = timer.remind().reminder();
+        ModelCall call = callOf.apply(timer.client());
+        cancel(timer.id());
+        Reply reply = journal.atomically(() -> {
+            handler.accept(reminder, call);
+            if (reminder.repeats()) {
+                set(new Remind(0, Timing.AFTER, reminder.repetition()), timer.overdueRuns() + 1, call);
             }
-            Reminder reminder = timer.remind().reminder();
-            costly += reminder.isCostly() ? 1 : 0;
-            cancel(timer.id());
-            Reply reply = journal.atomically(() -> handler.apply(timer.client(), reminder));
-            if (reply.is(CoreStatus.SERVICE_FAILED)
-                    || reply.is(CoreStatus.INDEX_NOT_READY)
-                    || reply.is(FactoringApi.Reason.NOT_YET)) {
-                keep(timer.moved(
-                        nowMicros + retryMicros(timer.failures()),
-                        timer.scheduledMicros(),
-                        Math.min(timer.failures(), DOUBLINGS_MAX) + 1));
-            } else if (timer.recurs() && !(reply.isDone() && timer.scheduledMicros() > reminder.untilMicros())) {
-                long next = timer.scheduledMicros()
-                        + (timer.isDaily()
-                                ? DAY_MICROS
-                                : ((nowMicros - timer.scheduledMicros()) / timer.periodMicros() + 1)
-                                        * timer.periodMicros());
-                keep(timer.moved(Math.max(nowMicros, next), next, 0));
-            }
+            reminder.end(now);
+            return Reply.DONE;
+        });
+        if (reply.is(CoreStatus.SERVICE_FAILED)
+                || reply.is(CoreStatus.INDEX_NOT_READY)
+                || reply.is(FactoringApi.Reason.NOT_YET)) {
+            keep(timer.moved(
+                    now + retryMicros(timer.failures()),
+                    timer.scheduledMicros(),
+                    Math.min(timer.failures(), DOUBLINGS_MAX) + 1,
+                    agreedMicros));
+        } else if (timer.recurs() && !(reply.isDone() && timer.scheduledMicros() > reminder.untilMicros())) {
+            long next = timer.scheduledMicros()
+                    + (timer.isDaily()
+                            ? DAY_MICROS
+                            : ((agreedMicros - timer.scheduledMicros()) / timer.periodMicros() + 1)
+                                    * timer.periodMicros());
+            keep(timer.moved(Math.max(now, next), next, 0, agreedMicros));
         }
+        return reminder.isCostly();
     }
 
     private void keep(Waiting timer) {

@@ -33,7 +33,6 @@ import org.kingcobra.mac.ledger.HopKind;
 
 /** The expected escrows, with their deposits and deadlines. */
 final class ModelEscrows {
-    private static final int REFUNDS_AT_ONCE = 64;
 
     /** @param named the payee's coins, unless the ledger has chosen them */
     record Pledge(
@@ -252,7 +251,7 @@ final class ModelEscrows {
         }
         Locked locked = take(refund.escrow());
         Pledge pledge = locked.pledge();
-        if (!isByIssuer && !isDue(locked)) {
+        if (!isByIssuer) {
             unless(!pledge.isOfService(), LedgerStatus.HELD_BY_A_SERVICE);
             unless(pledge.payee().equals(step.client()), LedgerStatus.NOT_THE_PAYEE);
             unless(!pledge.isForSlips(), LedgerStatus.SET_ASIDE_FOR_SLIPS);
@@ -289,7 +288,6 @@ final class ModelEscrows {
                 .filter(this::isDue)
                 .map(Locked::pledge)
                 .sorted(Comparator.comparingLong(Pledge::deadlineMicros))
-                .limit(REFUNDS_AT_ONCE)
                 .toList();
         due.forEach(pledge -> announceRefund(take(pledge.id())));
         coins.followChange(
