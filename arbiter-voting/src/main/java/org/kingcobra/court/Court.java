@@ -12,8 +12,8 @@ import org.kingcobra.request.RequestService.MarketCourt;
  * The replicated service that settles disputes between clients, and sanctions clients that misbehave.
  *
  * <p>The court handles the {@link CourtCommands}, the {@link Disputes} of other services, and their charges of an
- * {@link Offence}. It requires the ledger, and integrates with the market and sensor fusion if they are mounted. Four principles guide its
- * decisions:
+ * {@link Offence}. It requires the ledger, and integrates with the market and sensor fusion if they are mounted.
+ * Four principles guide its decisions:
  *
  * <ol>
  *   <li>Whatever code can verify, such as the proof of a double spend, is decided automatically.

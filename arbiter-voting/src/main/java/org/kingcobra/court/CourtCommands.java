@@ -152,7 +152,8 @@ public final class CourtCommands {
     }
 
     /**
-     * A party sends its nonce for the selection of the panel.
+     * A party sends its nonce for the selection of the panel. Send it only when the case waits for it, because replicas can
+     * also read a refused command.
      *
      * @param nonce the nonce that the party has committed to; otherwise any that the other party could not predict
      */

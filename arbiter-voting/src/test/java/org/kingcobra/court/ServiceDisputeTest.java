@@ -122,6 +122,11 @@ class ServiceDisputeTest {
         carrier.litigant.proceed(number).join().orThrow();
     }
 
+    /** The group stands still until this long after the case's deadline. */
+    private void stopFor(long number, Duration outage) {
+        court.harness.advanceTo(court.openCase(number).deadline().plus(outage));
+    }
+
     private void dismissAll() {
         IntStream.range(0, 9).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
     }
@@ -218,7 +223,9 @@ class ServiceDisputeTest {
     void accusedCannotSwapItsNonceOrGetASecondDraw() {
         long number = complain(false);
         carrier.litigant.contest(number).join().orThrow();
+        long sequence = court.harness.sequence();
         assertTrue(carrier.litigant.proceed(number).join().is(CourtStatus.NOT_YOUR_TURN));
+        assertEquals(sequence, court.harness.sequence(), "an early nonce must not reach the replicas");
         shipper.litigant.proceed(number).join().orThrow();
         assertRefused(CourtStatus.SEAL_MISMATCH, carrier.client, new RevealNonce(number, Digest.ZERO));
         court.pass(RESPONSE);
@@ -293,6 +300,20 @@ class ServiceDisputeTest {
         }
         assertEquals(8, phases.size(), phases::toString);
         assertSettledOnce(Outcome.REJECTED, 55 - 9, PRICE);
+    }
+
+    @Test
+    void arbitersStillVoteAfterAnOutageOfDays() {
+        stopFor(complain(false), Duration.ofDays(3));
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+    }
+
+    @Test
+    void verdictComesBeforeTheEscrowExpiresInAnOutageOfMonths() {
+        long number = complain(false);
+        stopFor(number, Duration.ofDays(90));
+        assertSettledOnce(Outcome.UNDECIDED, 60, PRICE);
+        assertTrue(court.verdict(number).explanation().contains("is undecided"));
     }
 
     @Test

@@ -13,6 +13,7 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -24,6 +25,7 @@ import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.CourtCommands.RevealNonce;
+import org.kingcobra.court.CourtStatus;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.request.RequestId;
@@ -165,7 +167,7 @@ public final class Litigant {
      * @return the answer, or a refusal with a {@code CourtStatus}
      */
     public CompletableFuture<Answer<Done>> contest(long caseNumber) {
-        return submit(caseNumber, this::contestCommand);
+        return withCase(caseNumber, open -> client.submit(contestCommand(open)));
     }
 
     /**
@@ -176,13 +178,26 @@ public final class Litigant {
      * @return the answer, or a refusal with a {@code CourtStatus}
      */
     public CompletableFuture<Answer<Done>> proceed(long caseNumber) {
-        return submit(caseNumber, this::nonceCommand);
+        // Replicas can read a refused command too, so a nonce that is sent too early would let the other party choose
+        // the panel.
+        return withCase(caseNumber, open -> {
+            if (open.phase() != CourtCase.Phase.NONCE && open.phase() != CourtCase.Phase.ACCUSED_NONCE) {
+                return refusal(
+                        CourtStatus.WRONG_PHASE, "the case is in the phase " + open.phase() + ", which needs no nonce");
+            }
+            return open.awaited().contains(client.id())
+                    ? client.submit(nonceCommand(open))
+                    : refusal(
+                            CourtStatus.NOT_YOUR_TURN,
+                            "the case waits for the nonce of " + open.awaited().get(0));
+        });
     }
 
-    private CompletableFuture<Answer<Done>> submit(long caseNumber, Function<CourtCase, Command<Done>> step) {
+    private CompletableFuture<Answer<Done>> withCase(
+            long caseNumber, Function<CourtCase, CompletableFuture<Answer<Done>>> step) {
         return client.submit(new LookUpCase(caseNumber))
                 .thenCompose(found -> found.value()
-                        .map(open -> client.submit(step.apply(open)))
+                        .map(step)
                         .orElseGet(() -> CompletableFuture.completedFuture(
                                 Answer.refused(found.status(), found.explanation()))));
     }
@@ -238,6 +253,10 @@ public final class Litigant {
             verdicts.close();
             running.close();
         });
+    }
+
+    private static CompletableFuture<Answer<Done>> refusal(CourtStatus status, String explanation) {
+        return CompletableFuture.completedFuture(Answer.refused(Statuses.of(status), explanation));
     }
 
     private RevealNonce nonceCommand(CourtCase open) {
