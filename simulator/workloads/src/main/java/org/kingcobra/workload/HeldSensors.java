@@ -15,7 +15,7 @@ final class HeldSensors {
     static final String CHANNEL = "hall";
 
     private static final int SENSORS = 4;
-    private static final int FAULTY = SENSORS - 1;
+    static final int FAULTY = SENSORS - 1;
     private static final int TAU = 1;
     private static final int ROUNDS_PER_COMMAND = 6;
 
@@ -35,7 +35,7 @@ final class HeldSensors {
                 .with(SensorWorkload.ROUNDS);
     }
 
-    private static String name(int sensor) {
+    static String name(int sensor) {
         return "held-" + sensor;
     }
 

@@ -1,5 +1,6 @@
 package org.kingcobra.workload;
 
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import org.kingcobra.sim.workload.Size;
 
 /**
  * A simulated sensor. It signs a true or a false reading in each round, and sometimes queries the result. The first
- * sensor owns the channel, and is also the bridge of {@link HeldSensors}.
+ * sensor owns the channel, and is also the bridge of {@link HeldSensors} and of the {@link Depot}, whose channel it tries to delete.
  */
 final class SensorActor extends ServiceUser {
     private static final int OWNER = 0;
@@ -35,6 +36,7 @@ final class SensorActor extends ServiceUser {
     private boolean waits;
     private long round = 1;
     private long bridged;
+    private long forDepot;
 
     SensorActor(int me, List<ClientId> all, Size size, RandomStream random, FusionConfig config, boolean isFaulty) {
         super(me, all, size, random);
@@ -51,6 +53,7 @@ final class SensorActor extends ServiceUser {
         if (me == OWNER && hasNotBegun()) {
             ask(envelope, new CreateChannel(config.channel(), config.rules()));
             ask(envelope, new CreateChannel(HeldSensors.CHANNEL, HeldSensors.rules(config.owner())));
+            ask(envelope, new Depot.OpenDepot());
             isOpen = true;
         }
         if (!isOpen) {
@@ -63,6 +66,11 @@ final class SensorActor extends ServiceUser {
         }
         if (me == OWNER && random.below(2) == 0) {
             ask(envelope, HeldSensors.values(bridged++));
+        } else if (me == OWNER) {
+            ask(envelope, Depot.values(forDepot++));
+            if (forDepot % ONE_IN_ASKS == 1) {
+                ask(envelope, new DeleteChannel(Depot.CHANNEL));
+            }
         }
         int count = 1 + random.below(size.together());
         while (envelope.size() < count && !isDone()) {

@@ -27,7 +27,7 @@ import org.kingcobra.sim.check.Violations;
  * Checks {@code fusion-is-sound} and {@code no-false-accusation}. The invariant {@code fusion-is-sound}: a fused
  * interval lies within the hull of the honest readings, and contains the true value if no sensor was missing
  * (docs/explanation/fusion.md). The invariant {@code no-false-accusation}: no honest sensor is convicted, and a held
- * value is evidence once.
+ * value is evidence once. The {@link Depot} must keep its channel, hear exactly its rounds, and get the truth in each.
  */
 final class SensorInvariants implements Check {
     private final FusionConfig config;
@@ -35,6 +35,7 @@ final class SensorInvariants implements Check {
     private final Violations findings;
     private final HeldSensors held = new HeldSensors();
     private long checked;
+    private long depotRounds;
 
     /** @param honest the number of honest sensors, which come first */
     SensorInvariants(FusionConfig config, int honest, Violations findings) {
@@ -53,6 +54,7 @@ final class SensorInvariants implements Check {
             closedIn(executed, config.channel()).forEach(round -> judge(executed, round));
             accuracy(executed);
             judgeHeld(executed);
+            judgeDepot(executed);
         }
     }
 
@@ -83,6 +85,25 @@ final class SensorInvariants implements Check {
                         sensors.get(i).name() + " was compared " + compared + " times, but there was new evidence for "
                                 + held.comparisons(i));
             }
+        }
+    }
+
+    private void judgeDepot(Executed event) {
+        for (ClosedRound round : closedIn(event, Depot.CHANNEL)) {
+            depotRounds++;
+            if (round.value().filter(value -> value.estimate().equals(Depot.TRUTH)).isEmpty()) {
+                add(FUSION_IS_SOUND, event, round + " lacks the value on which all honest sensors agree");
+            }
+            if (!round.watch().excluded().isEmpty() && !round.result().accused().isEmpty()) {
+                add(FUSION_IS_SOUND, event, round + " was fused with the excluded sensor, or without an honest one");
+            }
+        }
+        long heard = event.executor().service(Depot.class).heard();
+        if (heard != depotRounds) {
+            add(FUSION_IS_SOUND, event, "the depot has heard " + heard + " rounds, but its channel had " + depotRounds);
+        }
+        if (heard > 0 && event.executor().service(FusionService.class).config(Depot.CHANNEL).isEmpty()) {
+            add(FUSION_IS_SOUND, event, "a client has deleted the depot's channel");
         }
     }
 

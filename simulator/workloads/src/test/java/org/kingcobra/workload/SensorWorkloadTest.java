@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.sim.check.InvariantId.FUSION_IS_SOUND;
 import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,7 @@ class SensorWorkloadTest {
     private static final List<ClientId> IDS = SENSORS.stream().map(Identity::id).toList();
     private static final FusionConfig CONFIG = FusionConfig.first("room", IDS.get(0), SensorWorkload.rules(IDS));
 
-    private final ServiceHarness harness = ServiceHarness.with(FusionService.MOUNT);
+    private final ServiceHarness harness = ServiceHarness.with(FusionService.MOUNT, Depot.MOUNT);
 
     /** Passes closed rounds to invariants that assume the given number of honest sensors. */
     private List<Violation> found(int honest) {
@@ -113,6 +114,16 @@ class SensorWorkloadTest {
             assertTrue(service.record("room", IDS.get(faulty)).counts().alarms() > 0);
             assertTrue(service.record("room", IDS.get(faulty)).counts().refused() > 0);
         }
+    }
+
+    @Test
+    void theDepotExcludesItsFaultySensorAndIncludesItAgain() {
+        measure();
+        harness.advance(Duration.ofSeconds(1));
+        FusionService service = harness.service(FusionService.class);
+        ClientId faulty = HeldSensors.rules(CONFIG.owner()).sensors().get(HeldSensors.FAULTY).id();
+        assertTrue(service.record(Depot.CHANNEL, faulty).counts().alarms() > 1);
+        assertEquals(List.of(), found(HONEST));
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.kingcobra.cli.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -87,6 +88,15 @@ class ServiceMetersTest {
         assertEquals(List.of("statistics,alarmed_sensor,false readings,named,hall/window 1.0"), subjects());
         names.clear();
         assertEquals(List.of("statistics,alarmed_sensor,,other,(see kingcobra status) 1.0"), subjects());
+    }
+
+    @Test
+    void aChannelWithTooFewSensorsSaysThatDetectionIsOff() {
+        town.openChannel("alice", "hall", "", MINUTE);
+        town.client("alice").call(new ExcludeSensor("hall", "door"));
+        assertEquals(List.of(), subjects());
+        town.client("alice").call(new ExcludeSensor("hall", "desk"));
+        assertEquals(List.of("none,detection_off,,named,hall 1.0"), subjects());
     }
 
     @Test
