@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Leases on things that clients ask a service to keep, such as topics, queues or channels. Each lease has an owner, and
+ * Leases on things that clients ask a service to keep, such as topics or queues. Each lease has an owner, and
  * expires when it is unused for too long.
  *
  * <p>When all leases are taken, a newcomer displaces a lease whose owner has less stake per lease than the newcomer

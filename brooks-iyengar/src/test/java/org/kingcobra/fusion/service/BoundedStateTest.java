@@ -10,6 +10,7 @@ import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -62,6 +63,7 @@ class BoundedStateTest {
     @Test
     void newValuesUnderNewRulesLevelOff() {
         FusionRig rig = FusionRig.of(bridged("s", 1));
+        rig.harness.advanceTo(Instant.parse("2030-01-01T00:00:00Z")); // From here on, all times have one length.
         assertLevel(rig, 65, step -> {
             String prefix = "s" + (100 + step / 10) + "-";
             if (step % 10 == 0) {

@@ -171,7 +171,7 @@ class HonestSensorsTest {
                 drifted::toString); // the rooms differ: reported to the owner, and held against nobody
     }
 
-    /** Each row of the table in docs/explanation/fusion.md, section 9: the half-width, then the rounds that fuse by themselves and in a channel, and the alarmed sensors. */
+    /** Each row of the table in docs/explanation/fusion.md, section 9: the half-width, then the rounds that fuse, and the alarmed sensors. */
     @ParameterizedTest
     @ValueSource(strings = {"0.5", "2", "3.55", "5", "6", "6.6", "6.65"})
     @Tag("full")
@@ -189,7 +189,8 @@ class HonestSensorsTest {
         long alarmed = IntStream.rangeClosed(1, 50)
                 .filter(number -> rig.record(number).counts().alarms() > 0)
                 .count();
-        String row = "| " + halfWidth + " | " + alone + " | " + inChannel + " | " + alarmed + " |";
+        assertEquals(alone, inChannel);
+        String row = "| " + halfWidth + " | " + inChannel + " | " + alarmed + " |";
         assertTrue(Files.readAllLines(Path.of("../docs/explanation/fusion.md")).contains(row), row);
     }
 

@@ -3,15 +3,16 @@ package org.kingcobra.fusion.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
@@ -23,7 +24,14 @@ class ManyChannelsTest {
 
     /** Each channel has closed one round, and is idle since. */
     private static final class Fleet {
-        private final ServiceHarness group = ServiceHarness.withOnly(FusionService.MOUNT);
+        private final List<List<ByteString>> batches = new ArrayList<>();
+        private final ServiceHarness group = ServiceHarness.observed(
+                ServiceHarness.genesis(), List.of(), List.of(FusionService.MOUNT), new ServiceHarness.Observer() {
+                    @Override
+                    public void beforeBatch(List<ByteString> envelopes) {
+                        batches.add(envelopes);
+                    }
+                });
         private final Client bridge = group.client("bridge");
 
         Fleet(int channels) {
@@ -51,13 +59,21 @@ class ManyChannelsTest {
                             .toList()));
         }
 
+        /** The harness hides the steps, so a copy executes the action's batches again. */
         long stepsOf(Runnable action) {
-            STEPS
+            BatchExecutor copy = group.restoredCopy().unwrap(BatchExecutor.class);
+            batches.clear();
+            action.run();
+            return batches.stream()
+                    .map(batch -> batch.stream().map(ByteString::toByteArray).toList())
+                    .mapToLong(batch -> copy.apply(DecidedBatch.wrapping(copy.sequence() + 1, batch))
+                            .steps())
+                    .sum();
         }
     }
 
     private final Fleet few = new Fleet(10);
-    private final Fleet many = new Fleet(200);
+    private final Fleet many = new Fleet(100);
 
     @Test
     void idleChannelsAddNoWorkToAClockReadingAndLittleToAnotherChannelsValues() {

@@ -12,6 +12,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.mac.CoinId;
@@ -106,9 +107,15 @@ final class SearchPage {
     /** The overview lists only some of many channels, so the query is also tried as a full name. */
     private Stream<Html> channels(String query) {
         String text = query.toLowerCase(Locale.ROOT);
+        List<ChannelSummary> listed = snapshot.health().listedChannels();
+        Optional<ChannelSummary> exact = listed.size() < snapshot.health().channelCount()
+                ? Lookups.find(client, new GetSensors(query)).map(ChannelSensors::summary)
+                : listed.stream()
+                        .filter(channel -> channel.channel().equals(query))
+                        .findFirst();
         return Stream.concat(
-                        Lookups.find(client, new GetSensors(query)).map(ChannelSensors::summary).stream(),
-                        snapshot.health().listedChannels().stream()
+                        exact.stream(),
+                        listed.stream()
                                 .filter(channel -> !channel.channel().equals(query)
                                         && channel.channel()
                                                 .toLowerCase(Locale.ROOT)

@@ -1,6 +1,7 @@
 package org.kingcobra.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
@@ -9,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,7 +76,8 @@ class FleetHealthTest {
                 return bridge.call(query);
             }
         };
-        return ServiceHealth.readFrom(counting, Map.of(ServiceHarness.identity("alice").id(), "alice"), START);
+        return ServiceHealth.readFrom(
+                counting, Map.of(ServiceHarness.identity("alice").id(), "alice"), START);
     }
 
     private static List<String> alarmed(ServiceHealth health) {
@@ -95,6 +98,17 @@ class FleetHealthTest {
         assertEquals(MANY, health.channelCount());
         assertTrue(health.listedChannels().size() < MANY);
         assertTrue(queries < 10, queries + " queries");
+
+        ConsoleSite site = new ConsoleSite(
+                bridge, ConsoleSnapshot.read(bridge, Map.of(), START), GroupActivity.NONE, Optional.empty());
+        String overview = site.page("/", Map.of()).html();
+        assertTrue(overview.contains("id='channel-fleet/truck-99'") && overview.contains("101 of 110"));
+        assertFalse(overview.contains("fleet/truck-98"));
+        assertTrue(site.page("/search", Map.of("q", "fleet/truck-98"))
+                .html()
+                .contains(ChannelPage.path("fleet/truck-98")));
+        assertTrue(
+                site.page("/channel", Map.of("name", "fleet/truck-98")).html().contains("the service fleet"));
     }
 
     @Test

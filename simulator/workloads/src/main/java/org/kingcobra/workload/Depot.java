@@ -41,8 +41,10 @@ final class Depot {
         service.action(
                 OpenDepot.class,
                 (open, call) -> call.call(new CreateChannel(HeldSensors.CHANNEL, HeldSensors.rules(call.client()))));
-        service.on(AlarmRaised.class, (alarm, call) -> alarm.sensors()
-                .forEach(sensor -> call.call(new ExcludeSensor(alarm.channel(), sensor))));
+        service.on(
+                AlarmRaised.class,
+                (alarm, call) ->
+                        alarm.sensors().forEach(sensor -> call.call(new ExcludeSensor(alarm.channel(), sensor))));
         service.on(ClosedRound.class, (round, call) -> {
             if (heard.update(count -> count + 1) % ROUNDS_PER_INCLUSION == 0) {
                 call.call(new IncludeSensor(round.channel(), HeldSensors.name(HeldSensors.FAULTY)));

@@ -1,6 +1,5 @@
 package org.kingcobra.workload;
 
-import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;

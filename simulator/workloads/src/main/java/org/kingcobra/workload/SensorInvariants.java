@@ -91,7 +91,9 @@ final class SensorInvariants implements Check {
     private void judgeDepot(Executed event) {
         for (ClosedRound round : closedIn(event, Depot.CHANNEL)) {
             depotRounds++;
-            if (round.value().filter(value -> value.estimate().equals(Depot.TRUTH)).isEmpty()) {
+            if (round.value()
+                    .filter(value -> value.estimate().equals(Depot.TRUTH))
+                    .isEmpty()) {
                 add(FUSION_IS_SOUND, event, round + " lacks the value on which all honest sensors agree");
             }
             if (!round.watch().excluded().isEmpty() && !round.result().accused().isEmpty()) {
@@ -102,7 +104,11 @@ final class SensorInvariants implements Check {
         if (heard != depotRounds) {
             add(FUSION_IS_SOUND, event, "the depot has heard " + heard + " rounds, but its channel had " + depotRounds);
         }
-        if (heard > 0 && event.executor().service(FusionService.class).config(Depot.CHANNEL).isEmpty()) {
+        if (heard > 0
+                && event.executor()
+                        .service(FusionService.class)
+                        .config(Depot.CHANNEL)
+                        .isEmpty()) {
             add(FUSION_IS_SOUND, event, "a client has deleted the depot's channel");
         }
     }

@@ -121,7 +121,10 @@ class SensorWorkloadTest {
         measure();
         harness.advance(Duration.ofSeconds(1));
         FusionService service = harness.service(FusionService.class);
-        ClientId faulty = HeldSensors.rules(CONFIG.owner()).sensors().get(HeldSensors.FAULTY).id();
+        ClientId faulty = HeldSensors.rules(CONFIG.owner())
+                .sensors()
+                .get(HeldSensors.FAULTY)
+                .id();
         assertTrue(service.record(Depot.CHANNEL, faulty).counts().alarms() > 1);
         assertEquals(List.of(), found(HONEST));
     }

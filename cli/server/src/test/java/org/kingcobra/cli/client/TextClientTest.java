@@ -170,7 +170,7 @@ class TextClientTest {
                 authority reading hall roof -8 => OK sensor=roof
                 bob fuse hall => OK round=.* time=.*:00:00Z outcome=FUSED lo=2 hi=3 estimate=2.5 accused=roof alarmed= silent=
                 bob fuse hall 99999999 => REFUSED ROUND_STILL_OPEN
-                bob fuse attic => REFUSED UNKNOWN_CHANNEL
+                bob fuse attic => REFUSED UNKNOWN_CHANNEL no channel has this name: .*
                 alice reading hall alice 0 => FAILED ROUND_CLOSED
                 authority channel attic C 1h 1 1 alice bob => INVALID expected a tau from 0 and below half of the 2 sensors, got 1
                 authority channel attic C 60 1 0 bob => INVALID expected a period such as .*
@@ -190,7 +190,6 @@ class TextClientTest {
                 bob reading cellar b 10 => OK sensor=b
                 bob fuse cellar => OK .* lo=9 hi=11 estimate=10 accused= alarmed= silent= excluded=c
                 authority include cellar c => OK included=c
-                bob fuse garage => REFUSED UNKNOWN_CHANNEL no channel has this name: .*
                 """);
     }
 

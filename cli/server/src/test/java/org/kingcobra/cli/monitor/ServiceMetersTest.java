@@ -3,7 +3,6 @@ package org.kingcobra.cli.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +27,7 @@ import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.SensorValue;
 

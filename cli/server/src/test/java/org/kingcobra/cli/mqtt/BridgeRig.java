@@ -27,7 +27,7 @@ final class BridgeRig {
     final Intake intake;
 
     private final ServiceHarness group = ServiceHarness.with(FusionService.MOUNT);
-    private final Client bridge = group.client("bridge");
+    final Client bridge = group.client("bridge");
 
     BridgeRig(List<ChannelRoutes> routes, double halfWidth, String... names) {
         group.advanceTo(1_000 * START.toEpochMilli());

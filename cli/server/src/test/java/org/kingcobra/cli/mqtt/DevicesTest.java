@@ -3,10 +3,15 @@ package org.kingcobra.cli.mqtt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Iterables;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.fusion.HalfWidth;
+import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
+import org.kingcobra.fusion.service.FusionRequests.SetHalfWidth;
 
 /** Messages in the shapes of real devices. */
 class DevicesTest {
@@ -53,6 +58,30 @@ class DevicesTest {
                 "a");
         rig.send(topic, payload, 0);
         assertResult("'FUSED','value':21.5,", rig);
+    }
+
+    @Test
+    void theOptionsNameAServicesChannelByItsFullName() {
+        ChannelRoutes routes = Iterables.getOnlyElement(ChannelRoutes.parse(
+                List.of("fleet/truck"), List.of("fleet/truck/b=probe"), List.of("fleet/truck=1m", "fleet/truck/b=2m")));
+        assertEquals("sensors/fleet/truck/a", routes.of("a").filter());
+        assertEquals("probe", routes.of("b").filter());
+        assertEquals(
+                List.of(Duration.ofMinutes(1), Duration.ofMinutes(2)), List.of(routes.hold("a"), routes.hold("b")));
+        assertEquals("kingcobra/fleet/truck/fused", routes.output("fused"));
+    }
+
+    @Test
+    void aResultNamesTheExcludedSensorAndSaysThatDetectionIsOff() {
+        BridgeRig rig =
+                new BridgeRig(ChannelRoutes.parse(List.of("hall=+"), List.of(), List.of()), 1, "a", "b", "c", "d");
+        rig.bridge.call(new ExcludeSensor("hall", "c"));
+        rig.bridge.call(new ExcludeSensor("hall", "d"));
+        rig.bridge.call(new SetHalfWidth("hall", HalfWidth.parse("1+10%")));
+        List.of("a", "b", "c").forEach(sensor -> rig.send(sensor, "20", 0));
+        assertResult(
+                "'lo':17,'hi':23,'unit':'Cel','sensors':2,'accused':[],'alarmed':[],'silent':[],'excluded':['c','d'],'detectionIsOff':true",
+                rig);
     }
 
     @Test
