@@ -16,6 +16,7 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Estimator;
+import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
@@ -24,12 +25,15 @@ import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.SetHalfWidth;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
@@ -38,7 +42,7 @@ import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SensorValue;
 import org.kingcobra.fusion.service.SignedReading;
 
-/** The fusion service's rows: Eve owns as many channels as one may, with as many sensors as there may be. */
+/** The fusion service's rows: Eve owns several channels, with as many sensors as there may be. */
 public final class FusionCosts {
     private static final Identity EVE = Identities.wellKnown("costs eve");
     private static final Identity BOB = Identities.wellKnown("costs bob");
@@ -60,6 +64,28 @@ public final class FusionCosts {
             .add("reconfigure, full window", replica -> {
                 fill(replica, create(replica, FEW_SENSORS, CloseRule.BY_OWNER), FEW_SENSORS);
                 return often(EVE, new ReconfigureChannel("c0", rules(1, CloseRule.BY_OWNER)));
+            })
+            .add("set half-width", replica -> {
+                create(
+                        replica,
+                        "c0",
+                        rules(SENSORS, CloseRule.every(Duration.ofHours(1))).with(HalfWidth.parse("1")));
+                return commands(EVE, 1_000, i -> new SetHalfWidth("c0", HalfWidth.of(BigDecimal.valueOf(2L + i))));
+            })
+            .add("exclude", replica -> {
+                FusionConfig config = create(replica, SENSORS, CloseRule.BY_OWNER);
+                return commands(
+                        EVE,
+                        1_000,
+                        i -> new ExcludeSensor("c0", config.sensor(i).name()));
+            })
+            .add("get summaries", replica -> {
+                IntStream.range(0, 256).forEach(i -> create(replica, "c" + i, rules(1, CloseRule.BY_OWNER)));
+                return often(
+                        BOB,
+                        new GetSummaries(IntStream.range(0, GetSummaries.OWNERS_MAX)
+                                .mapToObj(i -> sensor(i).id())
+                                .toList()));
             })
             .add("delete", replica -> {
                 for (int channel = 0; channel < CHANNELS_OF_ONE; channel++) {

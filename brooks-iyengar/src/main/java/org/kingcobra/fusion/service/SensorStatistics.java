@@ -42,6 +42,7 @@ final class SensorStatistics {
     private final FusionScratch scratch;
     private final List<SensorRecord> records;
     private final List<Map.Entry<Integer, ContractEvidence>> accused = new ArrayList<>();
+    private List<String> newlyAlarmed = List.of();
 
     SensorStatistics(FusionState state, Channel channel) {
         this.book = state.book;
@@ -79,6 +80,9 @@ final class SensorStatistics {
                 }
             }
         }
+        newlyAlarmed = raised.keySet().stream()
+                .map(sensor -> channel.config().sensor(sensor).name())
+                .toList();
         List<Integer> alarmed = matching(record -> record.contract().isAlarmed());
         boolean isTauExceeded = alarmed.size() > channel.tau();
         if (!isTauExceeded) {
@@ -93,12 +97,12 @@ final class SensorStatistics {
                 channel.isDetectionOff(reported(readings.values())));
     }
 
-    /** The names of the sensors whose alarms began in an observed round, and accuse them. */
-    List<String> accusedIn(long round) {
-        return accused.stream()
-                .filter(alarm -> alarm.getValue().round() == round)
-                .map(alarm -> channel.config().sensor(alarm.getKey()).name())
-                .toList();
+    /**
+     * The names of the sensors whose alarms began in the last observed round. The owner learns of them even while more than tau
+     * are alarmed, because old alarms of repaired sensors would otherwise hide a broken one.
+     */
+    List<String> newlyAlarmed() {
+        return newlyAlarmed;
     }
 
     private boolean isNewEvidence(KeptReading reading) {

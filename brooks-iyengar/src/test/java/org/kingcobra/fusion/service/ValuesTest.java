@@ -83,6 +83,17 @@ class ValuesTest {
     }
 
     @Test
+    void theOldAlarmOfARecoveredSensorDoesNotHideABrokenOneFromTheOwner() {
+        create(rules(3, 1, "0.5"));
+        List<String> named = new ArrayList<>();
+        var unused = owner.on(AlarmRaised.class, ROOM, alarm -> named.addAll(alarm.sensors()));
+        for (int minute = 0; minute < 8; minute++) {
+            round(minute < 4 ? "22" : "20", "20", minute < 4 ? "20" : "85");
+        }
+        assertEquals(List.of("S1", "S3"), named);
+    }
+
+    @Test
     void fogAndACalmAtTheEndsOfTheValidRangeCount() {
         create(rules(3, 1, "3").withValidRange(BigDecimal.ZERO, BigDecimal.valueOf(100)));
         assertEquals(List.of(), round("98", "100", "103").watch().silent());

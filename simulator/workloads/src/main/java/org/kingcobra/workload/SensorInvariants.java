@@ -92,7 +92,7 @@ final class SensorInvariants implements Check {
         for (ClosedRound round : closedIn(event, Depot.CHANNEL)) {
             depotRounds++;
             if (round.value()
-                    .filter(value -> value.estimate().equals(Depot.TRUTH))
+                    .filter(value -> value.estimate().compareTo(Depot.TRUTH) == 0)
                     .isEmpty()) {
                 add(FUSION_IS_SOUND, event, round + " lacks the value on which all honest sensors agree");
             }
