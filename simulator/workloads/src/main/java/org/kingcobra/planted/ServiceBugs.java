@@ -72,6 +72,13 @@ final class ServiceBugs {
                                 "windows.open(envelope.sender(), party);",
                                 "windows.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()), party);")),
                 bug(
+                        "each-service-catches-up-by-itself",
+                        "overdue work runs service by service, not in the order of its due times",
+                        in(
+                                "execution.DueWork",
+                                "dueMicros < earliest.map(Next::dueMicros).orElse(Long.MAX_VALUE)",
+                                "earliest.isEmpty()")),
+                bug(
                         "validity-of-now",
                         "a batch is validated against the current state, not against that of one window earlier",
                         in(
