@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.StakeRegistry;
 import org.kingcobra.bft.Mount;
@@ -48,7 +49,10 @@ import org.kingcobra.mac.wire.LedgerCommand;
  *
  * <p>Mount it with {@link #mount(LedgerConfiguration)}, and use it through {@link MacClient}. Other services move
  * coins with {@link Money}, and may read the ledger through the instance methods.
+ *
+ * <p>An instance is not thread-safe. Use it only inside a handler, or inside a check of a test.
  */
+@API(status = API.Status.STABLE)
 public final class Ledger implements Service, StakeRegistry {
     /** The ledger's tag in the order of services. */
     public static final int TAG = 2;
@@ -75,7 +79,13 @@ public final class Ledger implements Service, StakeRegistry {
     private final QueryHandler queries;
     private final PaymentBook book;
 
-    /** Defines the ledger's state and handlers. Applications call {@link #mount(LedgerConfiguration)} instead. */
+    /**
+     * Defines the ledger's state and handlers. Applications call {@link #mount(LedgerConfiguration)} instead.
+     *
+     * @param configuration the ledger's settings
+     * @param service the definition in which the ledger declares its state and its handlers
+     */
+    @API(status = API.Status.EXPERIMENTAL)
     public Ledger(LedgerConfiguration configuration, Definition service) {
         this(configuration, service, TransferRule::new);
     }
@@ -178,7 +188,12 @@ public final class Ledger implements Service, StakeRegistry {
         };
     }
 
-    /** Returns the mount of a ledger. All replicas of a group need the same configuration. */
+    /**
+     * Returns the mount of a ledger. All replicas of a group need the same configuration.
+     *
+     * @param configuration the ledger's settings
+     * @return the mount, to pass to a group, a replica or a test
+     */
     public static Mount mount(LedgerConfiguration configuration) {
         return Services.mount(TAG, NAME, service -> new Ledger(configuration, service))
                 .withConfiguration(LedgerConfiguration.CODEC.encode(configuration));
@@ -187,8 +202,11 @@ public final class Ledger implements Service, StakeRegistry {
     /**
      * Returns the mount for a stored {@link Mount#configuration}.
      *
+     * @param configuration the encoded settings
+     * @return the mount
      * @throws MalformedStateException if the bytes are not a ledger's configuration
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public static Mount mount(ByteString configuration) throws MalformedStateException {
         return mount(LedgerConfiguration.CODEC.decode(configuration));
     }
@@ -257,12 +275,21 @@ public final class Ledger implements Service, StakeRegistry {
 
     /**
      * The holder of a coin, or empty if the coin is unknown or retired. A coin in escrow still belongs to its payer.
+     *
+     * @param coin the coin's id
+     * @return the holder, if any
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public Optional<ClientId> owner(CoinId coin) {
         return state.exists(coin.serial()) ? state.owner(coin.serial()) : Optional.empty();
     }
 
-    /** The value of a participant's coins, without those in escrow. */
+    /**
+     * The value of a participant's coins, without those in escrow.
+     *
+     * @param participant any key
+     * @return 0 if it has no coin
+     */
     public long balance(ClientId participant) {
         int number = state.participants.number(participant);
         return number == 0 ? 0 : state.participants.balance(number);
@@ -274,7 +301,13 @@ public final class Ledger implements Service, StakeRegistry {
         return state.stake(state.participants.number(client));
     }
 
-    /** The value of a coin, or 0 if it does not exist. */
+    /**
+     * The value of a coin, or 0 if it does not exist.
+     *
+     * @param coin the coin's id
+     * @return its denomination
+     */
+    @API(status = API.Status.EXPERIMENTAL)
     public long value(CoinId coin) {
         return state.exists(coin.serial()) ? state.value(coin.serial()) : 0;
     }
@@ -282,17 +315,33 @@ public final class Ledger implements Service, StakeRegistry {
     /**
      * A coin's newest holders with their proofs, at most {@link Trail#HOPS_MAX}. It is empty if the coin does not
      * exist.
+     *
+     * @param coin the coin's id
+     * @return the trail, if any
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public Optional<Trail> trail(CoinId coin) {
         return queries.trail(coin.serial(), 0, Trail.HOPS_MAX);
     }
 
-    /** As {@link #trail}, without proofs. The path of an unknown coin is empty. Only hops in files count as work. */
+    /**
+     * As {@link #trail}, without proofs. The path of an unknown coin is empty. Only hops in files count as work.
+     *
+     * @param coin the coin's id
+     * @return the holders, newest first
+     */
+    @API(status = API.Status.EXPERIMENTAL)
     public HopPath path(CoinId coin) {
         return queries.path(coin.serial());
     }
 
-    /** As {@link #trail}, for a verifier that trusts the current state root. Call it between two batches. */
+    /**
+     * As {@link #trail}, for a verifier that trusts the current state root. Call it between two batches.
+     *
+     * @param coin the coin's id
+     * @return the proof, if the coin exists
+     */
+    @API(status = API.Status.EXPERIMENTAL)
     public Optional<TrailProof> trailProof(CoinId coin) {
         return trail(coin).map(trail -> new TrailProof(trail, rootProofs.now()));
     }
@@ -302,22 +351,38 @@ public final class Ledger implements Service, StakeRegistry {
      * which a service must show only to payer and payee.
      *
      * @param number 0, or that of the last payment of the previous page
+     * @return one page of payments
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public List<Payment> paymentsAfter(long number) {
         return book.after(number);
     }
 
-    /** The totals of minted, held, escrowed and retired value. */
+    /**
+     * The totals of minted, held, escrowed and retired value.
+     *
+     * @return the current totals
+     */
     public Supply supply() {
         return state.books.supply();
     }
 
-    /** The current Merkle roots of the hops and of the participants. */
+    /**
+     * The current Merkle roots of the hops and of the participants.
+     *
+     * @return the roots
+     */
+    @API(status = API.Status.EXPERIMENTAL)
     public LedgerRoots roots() {
         return state.roots();
     }
 
-    /** The ledger's settings, which never change. */
+    /**
+     * The ledger's settings, which never change.
+     *
+     * @return the configuration of the mount
+     */
+    @API(status = API.Status.EXPERIMENTAL)
     public LedgerConfiguration configuration() {
         return state.configuration;
     }
@@ -325,7 +390,10 @@ public final class Ledger implements Service, StakeRegistry {
     /**
      * Recomputes all balances and totals, and returns the inconsistencies. It is meant for tests, because it reads
      * every coin's trail.
+     *
+     * @return one line for each inconsistency; empty for a correct ledger
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public List<String> audit() {
         return new Audit(state, escrows, index).findings();
     }
@@ -336,10 +404,13 @@ public final class Ledger implements Service, StakeRegistry {
      * @param hopsClaimed the length of the trail, up to {@link Trail#HOPS_MAX}
      * @param holders newest first, as far as each hop links to the one before
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HopPath(int hopsClaimed, List<ClientId> holders) {
         /**
          * Checks the values.
          *
+         * @param hopsClaimed the length of the trail
+         * @param holders the holders, newest first
          * @throws IllegalArgumentException if there are more holders than hops
          */
         public HopPath {

@@ -5,17 +5,20 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.ledger.HopKind;
 
-/** The ledger's queries and their answers. Each is a linearizable read. */
+/** The ledger's queries and their answers. Each is a linearizable read. All are immutable and thread-safe. */
+@API(status = API.Status.STABLE)
 public final class LedgerQueries {
     /** The most coins or participants in one query, and the most coins in one page. */
     public static final int ASKED_MAX = 8_192;
 
     /** The most payments in one answer, which then stays below 16 KiB. */
+    @API(status = API.Status.EXPERIMENTAL)
     public static final int PAGE_PAYMENTS = 50;
 
     private LedgerQueries() {}
@@ -24,8 +27,18 @@ public final class LedgerQueries {
         checkArgument(asked.size() <= ASKED_MAX, "expected at most %s in one query, got %s", ASKED_MAX, asked.size());
     }
 
-    /** Answers with one balance for each participant. */
+    /**
+     * Answers with one balance for each participant.
+     *
+     * @param participants at most {@value LedgerQueries#ASKED_MAX} keys
+     */
     public record BalancesOf(List<ClientId> participants) implements Query<List<Balance>> {
+        /**
+         * Checks the number of participants.
+         *
+         * @param participants the participants to look up
+         * @throws IllegalArgumentException if there are too many
+         */
         public BalancesOf {
             checkAsked(participants);
         }
@@ -34,6 +47,7 @@ public final class LedgerQueries {
     /**
      * The value that a participant can spend.
      *
+     * @param value the value of its coins, without those in escrow
      * @param participant the number by which a transfer may name it; 0 if it never had a coin
      */
     public record Balance(long value, int participant) {}
@@ -43,6 +57,7 @@ public final class LedgerQueries {
      *
      * @param after 0, or the number of the last payment that the reader has
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public record StatementOf(ClientId account, long after) implements Query<Statement> {}
 
     /**
@@ -51,6 +66,7 @@ public final class LedgerQueries {
      * @param lineCount how many lines the account has ever had
      * @param balance the value of the account's coins now, including those in escrow
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public record Statement(List<StatementLine> lines, long lineCount, long balance) {}
 
     /**
@@ -59,9 +75,11 @@ public final class LedgerQueries {
      * @param line counts the account's payments from 1, so a gap shows that the ledger has forgotten some
      * @param balance the value of the account's coins after the payment, including those in escrow
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public record StatementLine(long line, Payment payment, long balance) {}
 
     /** Asks for a payment by its number. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record PaymentOf(long number) implements Query<Payment> {}
 
     /**
@@ -69,31 +87,44 @@ public final class LedgerQueries {
      *
      * @param before 0 for the newest, or the number of the last payment of the previous page
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public record RecentPayments(Optional<ClientId> account, long before) implements Query<List<Payment>> {}
 
     /** Answers with one state for each coin. It is refused if one of them does not exist. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HoldersOf(List<CoinId> coins) implements Query<List<CoinState>> {
+        /**
+         * Checks the number of coins.
+         *
+         * @param coins the coins to look up
+         * @throws IllegalArgumentException if there are too many
+         */
         public HoldersOf {
             checkAsked(coins);
         }
     }
 
     /** A coin as it is now. It has no holder once it is retired. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record CoinState(Optional<ClientId> holder, int hop, long denomination, CoinCondition condition) {}
 
     /** Asks for a page of a participant's free coins, from a serial number upwards. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HoldingsOf(ClientId holder, long fromSerial) implements Query<HoldingsPage> {}
 
     /** Free coins, and the serial number at which the next page begins; that is 0 after the last page. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HoldingsPage(List<HeldCoin> coins, long nextSerial) {}
 
     /** A free coin, and how often it has moved. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HeldCoin(CoinId id, int hop, long denomination) {}
 
     /** Asks for the totals of the {@link Supply}. */
     public record TotalSupply() implements Query<Supply> {}
 
     /** Asks for the coin that is issued next. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record NextSerial() implements Query<CoinId> {}
 
     /**
@@ -101,32 +132,46 @@ public final class LedgerQueries {
      *
      * @param fromHop 0 for the newest hop, or the {@link Trail#nextHop} of the previous page
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public record TrailOf(CoinId coin, long fromHop) implements Query<Trail> {}
 
     /** Asks for the outcome of an encoded {@link JointTransaction} for this ledger, signed or not. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record OutcomeOf(ByteString transaction) implements Query<JointTransaction.Outcome> {
+        /**
+         * Encodes the transaction.
+         *
+         * @param transaction the transaction to look up
+         */
         public OutcomeOf(JointTransaction transaction) {
             this(transaction.encode());
         }
     }
 
     /** Asks for a page of a holder's goods receipts, ascending by id. {@link Digest#ZERO} precedes all ids. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record ReceiptsOf(ClientId holder, Digest after) implements Query<ReceiptPage> {}
 
     /** Goods receipts, and whether their holder has further ones. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record ReceiptPage(List<GoodsReceipt> receipts, boolean hasMore) {}
 
     /** Asks how many hops there are. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HopCount() implements Query<HopTotal> {}
 
     /** The number of hops, and the mint from which the first hop of a coin comes. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HopTotal(long hops, ClientId mint) {}
 
     /** Asks for existing hops after a hop number. A page never changes, so replicas agree on it while the ledger grows. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HopsAfter(long after, int count) implements Query<HopPage> {
         /**
          * Checks the values.
          *
+         * @param after 0, or the number of the last hop of the previous page
+         * @param count the most hops in the answer
          * @throws IllegalArgumentException if a number is negative, or the count exceeds 8,192
          */
         public HopsAfter {
@@ -138,6 +183,7 @@ public final class LedgerQueries {
     }
 
     /** Hops in order, and each of their receivers once. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HopPage(List<HopRow> hops, List<ClientId> receivers) {}
 
     /**
@@ -146,9 +192,11 @@ public final class LedgerQueries {
      * @param receiver its index in the page's receivers, from 0
      * @param value the coin's value at position 0, and 0 at later ones
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public record HopRow(long serial, int position, HopKind kind, long sequence, int receiver, long value) {}
 
     /** The state of a coin. */
+    @API(status = API.Status.EXPERIMENTAL)
     public enum CoinCondition {
         /** The holder can spend the coin. */
         FREE,

@@ -1,15 +1,25 @@
 package org.kingcobra.mac;
 
+import org.apiguardian.api.API;
+
 /**
  * The ledger's totals, in its unit of value. The minted value always equals the sum of the held, escrowed and retired
  * value.
  *
- * @param reaped the part of the retired value that the reaper has reaped
  * @param cap the most value that may be held or escrowed at a time
  * @param minted all value that the mint has issued. Change counts as neither minted nor retired
+ * @param held the value that participants can spend
+ * @param escrowed the value that is locked in escrows
+ * @param retired the value that holders have taken out of circulation
+ * @param reaped the part of the retired value that the reaper has reaped
  */
+@API(status = API.Status.STABLE)
 public record Supply(long cap, long minted, long held, long escrowed, long retired, long reaped) {
-    /** Whether the totals add up, and respect the cap. */
+    /**
+     * Whether the totals add up, and respect the cap.
+     *
+     * @return true in every state of a correct ledger
+     */
     public boolean isConserved() {
         return minted == held + escrowed + retired && reaped <= retired && minted - retired <= cap;
     }
