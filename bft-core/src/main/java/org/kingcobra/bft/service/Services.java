@@ -244,6 +244,17 @@ public final class Services {
         return service instanceof TypedService typed ? typed.timers().entries().toList() : List.of();
     }
 
+    /**
+     * Lists the listeners and timers of a typed service that have never run to their end in this instance.
+     *
+     * @param service a running instance, for example from {@link #define}
+     * @return descriptions such as {@code the timer Expiry}; empty if the service is not typed
+     */
+    @API(status = API.Status.INTERNAL)
+    public static List<String> idleHandlers(Service service) {
+        return service instanceof TypedService typed ? typed.idleHandlers() : List.of();
+    }
+
     private static TypedService dryRun(Function<Definition, ?> factory, Map<String, String> settings) {
         return new TypedService(new StateSpace("the service", new Journal()), factory, settings);
     }

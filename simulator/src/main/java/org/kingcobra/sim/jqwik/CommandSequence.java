@@ -107,7 +107,7 @@ public final class CommandSequence {
 
     /**
      * Runs this sequence, and checks the invariants. After its last try, the jqwik property warns about each type of
-     * request that never succeeded, and fails if none succeeded.
+     * request that never succeeded and each listener or timer that never ran, and fails if no command succeeded.
      *
      * @throws AssertionError if an invariant is violated; the message contains the shrunk case
      */

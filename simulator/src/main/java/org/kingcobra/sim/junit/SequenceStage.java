@@ -61,13 +61,14 @@ public final class SequenceStage {
                                 instance.<Class<?>>map(Object::getClass).orElse(method.getDeclaringClass()),
                                 method,
                                 instance.stream().toList())),
-                new CommandTally(sim.workload().commands()));
+                new CommandTally(sim.workload()));
         stage.runExamples();
         return stage;
     }
 
     /**
-     * Ends a test whose sequences have all passed, and warns of each request that never succeeded. Only the first call counts.
+     * Ends a test whose sequences have all passed, and warns of each request that never succeeded and of each
+     * listener or timer that never ran. Only the first call counts.
      *
      * @throws AssertionError if no command of the clients has succeeded
      */

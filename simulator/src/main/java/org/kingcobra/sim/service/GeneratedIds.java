@@ -132,7 +132,7 @@ final class GeneratedIds {
                 : Relation.SAME_SUBJECT;
     }
 
-    /** The earliest answer among those with the best matching name. */
+    /** The earliest answer among those with the best matching name. The set-up comes last, because its ids never change. */
     private Optional<Source> sourceOf(int position, ValuePart asked) {
         Relation least = plainFields.contains(asked.label()) && !asked.label().isId()
                 ? Relation.SAME_SUBJECT
@@ -141,6 +141,7 @@ final class GeneratedIds {
                 .filter(source ->
                         source.position() < position && relation(source, asked).compareTo(least) >= 0)
                 .max(Comparator.comparing((Source source) -> relation(source, asked))
+                        .thenComparing(source -> source.step().client() != Send.OPERATOR)
                         .thenComparing(source -> source.part().label().isId())
                         .thenComparing(source -> -source.position()));
     }

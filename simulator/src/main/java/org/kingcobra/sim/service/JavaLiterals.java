@@ -6,6 +6,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Ordering;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.math.BigDecimal;
@@ -38,10 +39,13 @@ import org.kingcobra.bft.schema.Shape.Struct;
 /** Writes values as Java expressions, and collects the imports that they need. */
 final class JavaLiterals {
     private final SortedSet<String> imports = new TreeSet<>();
-    private final List<ClientId> clients;
+    /** The names under which the harness knows the keys of the test. */
+    private final Map<ClientId, String> keyNames = new TreeMap<>();
 
-    JavaLiterals(List<ClientId> clients) {
-        this.clients = clients;
+    JavaLiterals(List<ClientId> clients, ServiceSim<?> test) {
+        keyNames.put(ServiceWorkload.OPERATOR.id(), "operator");
+        clients.forEach(client -> keyNames.put(client, "client " + clients.indexOf(client)));
+        Streams.forEachPair(test.participantIds().stream(), test.participantNames().stream(), keyNames::put);
     }
 
     /** Writes a value of {@code java.time} as a call of its {@code parse} method. */
@@ -119,9 +123,8 @@ final class JavaLiterals {
     }
 
     private String client(ClientId client) {
-        boolean isOperator = client.equals(ServiceWorkload.OPERATOR.id());
-        return isOperator || clients.contains(client)
-                ? "harness.client(\"" + (isOperator ? "operator" : "client " + clients.indexOf(client)) + "\").id()"
+        return keyNames.containsKey(client)
+                ? "harness.client(\"" + keyNames.get(client) + "\").id()"
                 : "new " + name(ClientId.class) + "(" + bytes(client.key()) + ")";
     }
 

@@ -2,6 +2,8 @@ package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +45,8 @@ final class Parties {
 
     private int permitsAwaited;
 
-    Parties(Genesis genesis, List<ClientId> ownKeys, List<ClientId> clients) {
+    Parties(Genesis genesis, List<ClientId> ownKeys, List<ClientId> generating, List<ClientId> participants) {
+        List<ClientId> clients = ImmutableList.copyOf(Iterables.concat(generating, participants));
         Map<ClientId, String> charter = genesis.charter().parties();
         keys = ownKeys.stream().map(key -> new Sender()).toList();
         names = ownKeys.stream().filter(charter::containsKey).map(charter::get).toList();

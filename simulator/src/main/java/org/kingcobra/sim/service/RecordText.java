@@ -2,14 +2,18 @@ package org.kingcobra.sim.service;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,8 +23,11 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.internal.execution.RefusedWork;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Declaration.Kind;
 import org.kingcobra.bft.service.Services;
@@ -33,6 +40,7 @@ import org.kingcobra.sim.workload.Size;
 /** Decodes the requests, answers and events of some mounts, and shows them as records. */
 final class RecordText implements OperationText {
     private static final int CHARACTERS_MAX = 300;
+    private static final int REFUSALS_SHOWN = 3;
     private static final int MICROS_DIGITS = 6;
     private static final Pattern CLIENT = Pattern.compile("client [0-9a-f]{8}");
     /** The text of a ByteString has its identity hash, which differs in every run. */
@@ -44,15 +52,19 @@ final class RecordText implements OperationText {
     /** An event need not be declared, but it often has the type of a timer, an answer or a value. */
     private final Map<String, RecordCodec<?>> types = new TreeMap<>();
 
+    private final Set<String> eventNames = new TreeSet<>();
     private final Map<String, String> clientNames = new TreeMap<>();
 
-    RecordText(List<Mount> mounts) {
+    RecordText(List<Mount> mounts, Map<String, Identity> participants) {
+        participants.forEach((name, key) -> clientNames.put(key.id().toString(), name));
         for (Mount mount : mounts) {
             Map<String, RecordCodec<?>> own = new TreeMap<>();
             for (Declaration declaration : Services.declarations(mount)) {
                 types.put(declaration.type().name(), declaration.type());
                 declaration.result().ifPresent(result -> types.putIfAbsent(result.name(), result));
-                if (declaration.kind() == Kind.COMMAND || declaration.kind() == Kind.QUERY) {
+                if (declaration.kind() == Kind.EVENT) {
+                    addEvents(declaration.type());
+                } else if (declaration.kind() == Kind.COMMAND || declaration.kind() == Kind.QUERY) {
                     requests.put(declaration.name(), declaration);
                     own.put(declaration.name(), declaration.type());
                 }
@@ -60,6 +72,18 @@ final class RecordText implements OperationText {
             serviceNames.put(mount.tag(), mount.name());
             requestsByTag.put(mount.tag(), List.copyOf(own.values()));
         }
+    }
+
+    private void addEvents(RecordCodec<?> event) {
+        if (event.shape() instanceof Shape.Union union) {
+            union.cases().forEach(each -> addEvents(RecordCodec.of(each.type())));
+        } else {
+            eventNames.add(event.name());
+        }
+    }
+
+    Set<String> eventNames() {
+        return eventNames;
     }
 
     List<RecordCodec<?>> requestsOf(Mount mount) {
@@ -152,6 +176,20 @@ final class RecordText implements OperationText {
         }
         return service + " " + entry.collection()
                 + entry.key().map(key -> "[" + show(key) + "]").orElse("") + " = " + show(entry.value());
+    }
+
+    /** One phrase for all fired timers, and one for each timer or expiry that its handler has refused. */
+    List<String> dueWork(List<StateEntry> fired, List<RefusedWork> refused) {
+        List<String> phrases = new ArrayList<>();
+        if (!fired.isEmpty()) {
+            phrases.add("fires " + show(String.join(", ", Lists.transform(fired, timer -> show(timer.value())))));
+        }
+        refused.stream().limit(REFUSALS_SHOWN).forEach(work -> phrases.add(refusal(work)));
+        return phrases;
+    }
+
+    String refusal(RefusedWork work) {
+        return line(work.message());
     }
 
     /** The operator's party is left out, because it is always the first. */

@@ -11,7 +11,7 @@ import org.kingcobra.sim.workload.Actor;
 
 /**
  * An honest client that generates nothing, and sends what it is given. The operator is one, and so is each key of the
- * authority.
+ * authority or of simulated participants.
  */
 final class Sender implements Actor {
     private final ArrayDeque<List<RequestedOperation>> unsent = new ArrayDeque<>();
@@ -23,6 +23,10 @@ final class Sender implements Actor {
         unsent.add(envelope);
         unanswered.add(then);
         wake.run();
+    }
+
+    int unansweredCount() {
+        return unanswered.size();
     }
 
     @Override

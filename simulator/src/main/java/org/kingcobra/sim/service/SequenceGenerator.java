@@ -40,6 +40,12 @@ final class SequenceGenerator {
     private static final int ONE_IN_DELAYED = 8;
     private static final int SAMPLES = 300;
 
+    /** Simulated participants act after one request in this many. In some runs they are rare, so that their deadlines pass. */
+    private static final List<Integer> ONE_IN_ACTS = List.of(2, 3, 5, 10, 40);
+
+    /** How many turns in a row participants get, if they want them. An alarm needs several rounds of readings. */
+    private static final List<Integer> TURNS_IN_A_ROW = List.of(1, 1, 1, 2, 6);
+
     /** A timer that is due later stands for "never". */
     private static final long JUMP_MICROS_MAX = 3_650 * Scalars.DAY_MICROS;
 
@@ -83,6 +89,12 @@ final class SequenceGenerator {
         boolean followsTimers = random.below(3) == 0;
         Draw active = random.pick(draws);
         boolean jumpsFar = random.below(2) == 0;
+        List<Integer> oneInActs = test.participants().stream()
+                .map(each -> random.pick(ONE_IN_ACTS))
+                .toList();
+        if (!oneInActs.isEmpty()) {
+            run.apply(new Advance(Scalars.SECOND_MICROS)); // The court refuses a case before the first clock reading.
+        }
         for (int turn = 0; turn < length && !run.hasFailed(); turn++) {
             if (mixLength > 0 && turn % mixLength == 0) {
                 context.varyRequestMix();
@@ -106,6 +118,11 @@ final class SequenceGenerator {
             if (faults.contains(FaultKind.CLIENT) && random.below(oneInDuplicates) == 0) {
                 duplicate();
             }
+            for (int participants = 0; participants < oneInActs.size(); participants++) {
+                if (random.below(oneInActs.get(participants)) == 0) {
+                    act(new SequenceStep.Act(participants, random.nextLong()));
+                }
+            }
         }
         delayed.forEach(this::send);
     }
@@ -123,6 +140,17 @@ final class SequenceGenerator {
             delayed.put(client, request);
         } else {
             send(client, request);
+        }
+    }
+
+    private void act(SequenceStep.Act step) {
+        run.apply(step);
+        for (int left = random.pick(TURNS_IN_A_ROW) - 1; left > 0; left--) {
+            long next = run.nextTurn().map(SequenceGenerator::micros).orElse(0L);
+            if (isReachable(next)) {
+                run.apply(new Advance(next));
+                run.apply(step);
+            }
         }
     }
 

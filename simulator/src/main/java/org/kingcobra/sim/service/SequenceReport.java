@@ -29,14 +29,16 @@ final class SequenceReport {
 
     private final SequenceRun run;
     private final RecordText text;
+    private final List<String> participants;
     private final JavaLiterals java;
     /** The variables that hold answers, by the id of their step. */
     private final Map<Integer, String> variables = new TreeMap<>();
 
-    SequenceReport(SequenceRun run, RecordText text) {
+    SequenceReport(SequenceRun run, ServiceSim<?> test) {
         this.run = run;
-        this.text = text;
-        java = new JavaLiterals(run.view().clients());
+        text = test.text();
+        participants = test.participantNames();
+        java = new JavaLiterals(run.view().clients(), test);
     }
 
     /** The lines of a violation. The first one continues a sentence whose subject is the sequence. */
@@ -64,7 +66,7 @@ final class SequenceReport {
     }
 
     private static int requests(SequenceRun run) {
-        return run.results().size() - run.setUp().size();
+        return run.results().size() + run.actResults().size() - run.setUp().size();
     }
 
     private String faults() {
@@ -89,16 +91,20 @@ final class SequenceReport {
             }
         }
         List<Statement> statements = new ArrayList<>();
+        int position = -run.setUp().size();
         for (SequenceStep step : Iterables.concat(
                 run.setUp(), run.steps(), Iterables.limit(run.finalAdvances(), FINAL_ADVANCES_SHOWN))) {
             if (step instanceof Send send) {
                 statements.add(statement(run.resultOf(send)));
             } else if (step instanceof Advance advance) {
                 statements.add(statement(advance));
+            } else if (step instanceof SequenceStep.Act) {
+                run.actResults().get(position).forEach(result -> statements.add(statement(result)));
             } else {
                 statements.add(new Statement(
                         step == Lifecycle.RESTART ? "harness.restartReplica();" : "harness.upgrade();", ""));
             }
+            position++;
         }
         int omitted = run.finalAdvances().size() - FINAL_ADVANCES_SHOWN;
         if (omitted > 0) {
@@ -108,18 +114,15 @@ final class SequenceReport {
     }
 
     private Statement statement(Advance advance) {
-        List<String> timers = run.timersFiredBy(advance).stream()
-                .map(timer -> text.show(timer.value()))
-                .toList();
         return new Statement(
                 "harness.advanceTo(" + java.parsed(Instant.EPOCH.plus(advance.epochMicros(), ChronoUnit.MICROS)) + ");",
-                timers.isEmpty() ? "" : "fires " + text.show(String.join(", ", timers)));
+                String.join("; ", run.dueWorkOf(advance)));
     }
 
     /** It calls {@code submit} where it can, so that the case passes if the fixed service refuses a request. */
     private Statement statement(SequenceRun.Result result) {
         Send send = result.step();
-        String client = "harness.client(\"" + send.clientName() + "\")";
+        String client = "harness.client(\"" + send.clientName(participants) + "\")";
         String comment = text.answer(result.operation(), result.reply());
         boolean isOrderedQuery = send.request() instanceof Query<?> && send.client() == Send.OPERATOR;
         if (!(send.request() instanceof Request<?>) || isOrderedQuery) {

@@ -4,8 +4,11 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.check.InvariantId.TEST_INVARIANT;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -16,10 +19,12 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.membership.Authority;
@@ -28,9 +33,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.service.SequenceStep.Act;
 import org.kingcobra.sim.service.SequenceStep.Advance;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
 import org.kingcobra.sim.service.SequenceStep.Reference;
@@ -57,6 +62,9 @@ final class SequenceRun {
     /** A periodic timer would take most of the time of each sequence, so it ends early unless a check waits for it. */
     private static final int UNCHECKED_READINGS_MAX = 30;
 
+    /** Participants that always want to continue at once get this many turns in one step. */
+    private static final int TURNS_MAX = 12;
+
     private final ServiceSim<?> test;
     private final Genesis genesis;
     private final List<Identity> authority;
@@ -68,7 +76,11 @@ final class SequenceRun {
     private final List<SequenceStep> steps = new ArrayList<>();
     private final List<Advance> finalAdvances = new ArrayList<>();
     private final Map<Integer, Result> results = new LinkedHashMap<>();
-    private final Map<Long, List<StateEntry>> firedTimers = new TreeMap<>();
+    private final Map<Long, Supplier<List<String>>> dueWork = new TreeMap<>();
+    /** The commands of each {@link Act}, by its position among the steps. */
+    private final ListMultimap<Integer, Result> actResults = LinkedListMultimap.create();
+
+    private Optional<Instant> nextTurn = Optional.empty();
     private BiConsumer<Identity, RequestedOperation> ordering = this::orderUnsigned;
 
     /** @param test in the classes of the steps' requests */
@@ -81,7 +93,7 @@ final class SequenceRun {
                 .mapToObj(ServiceWorkload::authorityKey)
                 .toList();
         genesis = genesisOf(test.partyNames());
-        parties = new Parties(genesis, Lists.transform(authority, Identity::id), clients);
+        parties = new Parties(genesis, Lists.transform(authority, Identity::id), clients, test.participantIds());
         Setting setting = new Setting(genesis, clients, (signer, message, signature) -> true);
         oracle = new ServiceOracle(ServiceWorkload.testOf(classes.oracle().get()), setting, clients, parties);
         executors = new OracleAndReplica(
@@ -140,12 +152,35 @@ final class SequenceRun {
         steps.add(step instanceof Send send ? send(resolve(send)) : step);
         if (step instanceof Advance advance) {
             advanceTo(advance.epochMicros());
+        } else if (step instanceof Act act) {
+            act(act);
         } else if (step == Lifecycle.RESTART) {
             executors.restart();
         } else if (step == Lifecycle.UPGRADE) {
             executors.installNewRelease();
             orderAsReplica(executors.announcement());
         }
+    }
+
+    private void act(Act act) {
+        int turns = 0;
+        do {
+            ParticipantTurn turn = new ParticipantTurn(test, view(), act.seed());
+            nextTurn = test.participants().get(act.participants()).act(turn);
+            for (ParticipantTurn.Move move : turn.moves()) {
+                if (!hasFailed()) {
+                    actResults.put(
+                            steps.size() - 1, execute(new Send(Send.NO_ID, move.sender(), move.command(), Map.of())));
+                }
+            }
+        } while (++turns < TURNS_MAX
+                && !hasFailed()
+                && nextTurn.filter(time -> !time.isAfter(view().now())).isPresent());
+    }
+
+    /** When the participants of the last {@link Act} want to continue. */
+    Optional<Instant> nextTurn() {
+        return nextTurn;
     }
 
     /** Fires the remaining timers, and runs the checks of {@link ServiceSim#atEnd}. */
@@ -202,10 +237,18 @@ final class SequenceRun {
     }
 
     private Send send(Send step) {
+        results.put(step.id(), execute(step));
+        return step;
+    }
+
+    private Result execute(Send step) {
         Identity key = switch (step.client()) {
             case Send.OPERATOR -> ServiceWorkload.OPERATOR;
             case Send.OUTSIDER -> OUTSIDER;
-            default -> ServiceWorkload.client(step.client());
+            default ->
+                step.client() < 0
+                        ? test.participantKeys().get(Send.participantOf(step.client()))
+                        : ServiceWorkload.client(step.client());
         };
         RequestedOperation operation = ServiceWorkload.operationOf(step.request());
         boolean isRead = step.request() instanceof Query<?> && step.client() != Send.OPERATOR;
@@ -216,9 +259,7 @@ final class SequenceRun {
             orderCommandsOfParties();
             reply = oracle.lastReply();
         }
-        results.put(
-                step.id(), new Result(step, operation, reply, test.text().answerPart(operation, reply), isGoverned));
-        return step;
+        return new Result(step, operation, reply, test.text().answerPart(operation, reply), isGoverned);
     }
 
     /** Time stands still meanwhile, so no approval expires, and each party needs one turn. */
@@ -237,7 +278,7 @@ final class SequenceRun {
     private void advanceTo(long micros) {
         if (micros > view().nowMicros()) {
             orderAsReplica(CoreCommands.clockReading(micros));
-            firedTimers.put(micros, oracle.lastFiredTimers());
+            dueWork.put(micros, oracle.lastDueWork());
         }
     }
 
@@ -256,6 +297,10 @@ final class SequenceRun {
         executors.execute(List.of(new EnvelopeSigner(group, new Unsigned(key.id()))
                 .at(view().nowMicros())
                 .sign(number, number, List.of(operation))));
+    }
+
+    Map<String, Service> services() {
+        return oracle.executor().activeServices();
     }
 
     ServiceView view() {
@@ -289,7 +334,12 @@ final class SequenceRun {
         return finalAdvances;
     }
 
-    /** All requests in their order, including the set-up. */
+    /** The commands of simulated participants, by the position of their {@link Act} among the steps. */
+    ListMultimap<Integer, Result> actResults() {
+        return actResults;
+    }
+
+    /** The requests of all {@link Send} steps in their order, including the set-up. */
     Collection<Result> results() {
         return results.values();
     }
@@ -298,8 +348,9 @@ final class SequenceRun {
         return requireNonNull(results.get(step.id()));
     }
 
-    List<StateEntry> timersFiredBy(Advance step) {
-        return firedTimers.getOrDefault(step.epochMicros(), List.of());
+    /** Describes the timers that a step has fired, and those that were refused. */
+    List<String> dueWorkOf(Advance step) {
+        return dueWork.getOrDefault(step.epochMicros(), List::of).get();
     }
 
     /** Nobody forges an envelope here, and a signature would cost more than the command. */

@@ -122,6 +122,7 @@ final class SequenceShrinker {
         stepsLeft -= STEPS_PER_START
                 + run.setUp().size()
                 + run.steps().size()
+                + run.actResults().size()
                 + run.finalAdvances().size();
         if (fails) {
             smallest = run;
@@ -153,6 +154,9 @@ final class SequenceShrinker {
     }
 
     private static Object kindOf(SequenceStep step) {
+        if (step instanceof SequenceStep.Act act) {
+            return act.participants();
+        }
         return step instanceof Send send ? send.request().getClass() : step instanceof Advance ? Advance.class : step;
     }
 

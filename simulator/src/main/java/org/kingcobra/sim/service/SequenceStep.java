@@ -3,6 +3,7 @@ package org.kingcobra.sim.service;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.kingcobra.bft.model.ClientId;
 
 /** One step of a command sequence. A service never sees a vote or a partition, but only these effects of them. */
 sealed interface SequenceStep {
@@ -10,13 +11,29 @@ sealed interface SequenceStep {
      * A client sends a command or a query.
      *
      * @param id identifies the step while others are deleted
-     * @param client its number, {@link #OPERATOR} or {@link #OUTSIDER}
+     * @param client its number, {@link #OPERATOR}, {@link #OUTSIDER}, or a lower number for a key of simulated participants
      * @param references the parts of the request that earlier answers supply, by their {@link ValuePart#path}
      */
     record Send(int id, int client, Object request, Map<String, Reference> references) implements SequenceStep {
+        /** The id of a participant's command, which is no step of its own. */
+        static final int NO_ID = Integer.MIN_VALUE;
+
         static final int OPERATOR = -1;
         /** A key that the test does not know. Only a group without parties serves it. */
         static final int OUTSIDER = -2;
+
+        /** The sender's number of a key. */
+        static int numberOf(ClientId key, List<ClientId> clients, List<ClientId> participants) {
+            if (key.equals(ServiceWorkload.OPERATOR.id())) {
+                return OPERATOR;
+            }
+            return clients.contains(key) ? clients.indexOf(key) : OUTSIDER - 1 - participants.indexOf(key);
+        }
+
+        /** The position among the participants' keys of a sender whose number is below {@link #OUTSIDER}. */
+        static int participantOf(int sender) {
+            return OUTSIDER - 1 - sender;
+        }
 
         Send from(int other) {
             return new Send(id, other, request, references);
@@ -37,13 +54,24 @@ sealed interface SequenceStep {
             return ValuePart.ofRequest(request).flatten();
         }
 
-        String clientName() {
+        String clientName(List<String> participants) {
+            if (client < OUTSIDER) {
+                return participants.get(participantOf(client));
+            }
             return client == OPERATOR ? "operator" : client == OUTSIDER ? "outsider" : "client " + client;
         }
     }
 
     /** A part of the answer to the {@link Send} with this id. */
     record Reference(int step, String path) {}
+
+    /**
+     * Simulated participants take a turn. Their commands follow from the seed and the state, so the step keeps its meaning
+     * when others are deleted.
+     *
+     * @param participants their position in the test
+     */
+    record Act(int participants, long seed) implements SequenceStep {}
 
     /** Agreed time jumps forward. The time is absolute, so deleting one jump does not move the next. */
     record Advance(long epochMicros) implements SequenceStep {}

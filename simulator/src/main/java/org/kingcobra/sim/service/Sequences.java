@@ -2,6 +2,7 @@ package org.kingcobra.sim.service;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -11,6 +12,7 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Service;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.Simulation;
@@ -39,10 +41,13 @@ public final class Sequences {
      */
     public record Isolation(Supplier<Workload> oracle, IntFunction<Workload> replica) {}
 
-    /** Is told the outcome of each request in a sequence that has passed. */
+    /** Is told the outcome of each request in a sequence that has passed. Simulated participants count as set-up. */
     @FunctionalInterface
     public interface OutcomeListener {
         void answered(Object request, RequestedOperation operation, Reply reply, boolean isSetUp);
+
+        /** Receives the active services after the sequence, by their names. */
+        default void ended(Map<String, Service> services) {}
     }
 
     /** A sequence that violates an invariant. */
@@ -62,7 +67,7 @@ public final class Sequences {
                             values,
                             fixedSize.map(Size::clients).orElse(1))
                     .shrink();
-            return String.join("\n", new SequenceReport(smallest, test.text()).lines(run));
+            return String.join("\n", new SequenceReport(smallest, test).lines(run));
         }
     }
 
@@ -92,6 +97,13 @@ public final class Sequences {
                 .toList();
     }
 
+    /** The name of the service under test; empty unless the workload is from {@link ServiceSim#workload}. */
+    public static Optional<String> serviceName(Workload workload) {
+        return workload instanceof ServiceWorkload typed
+                ? Optional.of(typed.test().mount().name())
+                : Optional.empty();
+    }
+
     private SequenceRun begin(int clients, boolean hasReplica) {
         SequenceRun run = new SequenceRun(test, classes, clients);
         return (hasReplica || test.isUpgraded() ? run.withReplica() : run).begin();
@@ -118,6 +130,11 @@ public final class Sequences {
                     result.reply(),
                     result.step().client() == Send.OPERATOR);
         }
+        run.actResults()
+                .values()
+                .forEach(result -> listener.answered(
+                        result.step().request(), result.operation(), result.reply(), /* isSetUp= */ true));
+        listener.ended(run.services());
         return Optional.empty();
     }
 

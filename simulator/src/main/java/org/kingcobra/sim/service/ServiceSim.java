@@ -3,7 +3,6 @@ package org.kingcobra.sim.service;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
 import java.time.Duration;
@@ -25,6 +24,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.bft.testing.SimulatedParticipants;
 import org.kingcobra.sim.internal.check.ServiceExceptions;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
@@ -70,6 +71,8 @@ public final class ServiceSim<S> {
     private final Mount mount;
     private final Function<Draw, ?> generator;
     private final List<Mount> others = new ArrayList<>();
+    private final List<SimulatedParticipants> participants = new ArrayList<>();
+    private final Map<String, Identity> participantKeys = new LinkedHashMap<>();
     private final List<Function<List<ClientId>, List<?>>> setUp = new ArrayList<>();
     private final List<BiConsumer<? super S, ServiceView>> always = new ArrayList<>();
     private final List<BiConsumer<? super S, ServiceView>> atEnd = new ArrayList<>();
@@ -182,6 +185,26 @@ public final class ServiceSim<S> {
         isChecked = false;
         text = null;
         return this;
+    }
+
+    /**
+     * Adds simulated participants, such as sensors or arbiters, and the services that they use. They act between the
+     * clients' requests, so that the test reaches the listeners of the service under test.
+     *
+     * <pre>{@code
+     * sim.service(Tickets::new)
+     *         .with(Ledger.mount(LedgerConfiguration.defaults(ServiceSim.operator().id(), 1_000_000)))
+     *         .with(SimulatedSensors.between(2, 10))
+     *         .with(SimulatedArbiters.of(7).withFaulty(2));
+     * }</pre>
+     *
+     * @param simulated the participants; their own keys are assigned to the {@link #parties} like further clients
+     * @return this test
+     */
+    public ServiceSim<S> with(SimulatedParticipants simulated) {
+        participants.add(simulated);
+        simulated.keyNames().forEach(name -> participantKeys.put(name, ServiceHarness.identity(name)));
+        return with();
     }
 
     /**
@@ -355,7 +378,36 @@ public final class ServiceSim<S> {
     }
 
     List<Mount> mounts() {
-        return ImmutableList.<Mount>builder().add(mount).addAll(others).build();
+        return mountsBeside(mount);
+    }
+
+    private List<Mount> mountsBeside(Mount tested) {
+        List<Mount> all = Lists.newArrayList(tested);
+        all.addAll(others);
+        for (SimulatedParticipants each : participants) {
+            for (Mount used : each.mounts()) {
+                if (all.stream().noneMatch(own -> own.tag() == used.tag())) {
+                    all.add(used);
+                }
+            }
+        }
+        return List.copyOf(all);
+    }
+
+    List<SimulatedParticipants> participants() {
+        return participants;
+    }
+
+    List<String> participantNames() {
+        return List.copyOf(participantKeys.keySet());
+    }
+
+    List<Identity> participantKeys() {
+        return List.copyOf(participantKeys.values());
+    }
+
+    List<ClientId> participantIds() {
+        return Lists.transform(participantKeys(), Identity::id);
     }
 
     boolean isUpgraded() {
@@ -370,10 +422,7 @@ public final class ServiceSim<S> {
     }
 
     List<Mount> earlierMounts() {
-        return ImmutableList.<Mount>builder()
-                .add(earlier.orElse(mount))
-                .addAll(others)
-                .build();
+        return mountsBeside(earlier.orElse(mount));
     }
 
     Map<Class<?>, List<?>> listedValues() {
@@ -425,7 +474,7 @@ public final class ServiceSim<S> {
 
     RecordText text() {
         if (text == null) {
-            text = new RecordText(mounts());
+            text = new RecordText(mounts(), participantKeys);
         }
         return text;
     }

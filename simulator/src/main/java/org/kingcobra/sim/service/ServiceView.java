@@ -50,6 +50,17 @@ public interface ServiceView {
     <R> Answer<R> askAs(ClientId reader, Query<R> query);
 
     /**
+     * Returns the events that services have published up to the state of this view. A check can compare the reaction of
+     * a listener with these, for example with the verdicts of the court.
+     *
+     * @param <E> the type of the events
+     * @param type the class of an event; for a sealed interface, one of its records
+     * @return the events of all subjects, oldest first, as a client that may read them all would receive them
+     * @throws IllegalArgumentException if no mounted service declares such an event
+     */
+    <E> List<E> events(Class<E> type);
+
+    /**
      * Returns the organization (party) to which a client belongs.
      *
      * @param client the public key of a simulated client or of the operator

@@ -2,6 +2,8 @@ package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.math.LongMath;
 import com.google.protobuf.Message;
 import java.util.ArrayDeque;
@@ -27,6 +29,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.SimulatedParticipants;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.SimEvent.Read;
@@ -42,7 +45,8 @@ import org.kingcobra.sim.workload.Workload;
 /**
  * The clients of a {@link ServiceSim}.
  *
- * @param generated the clients that generate requests; the operator follows them, and then the keys of the authority
+ * @param generated the clients that generate requests; the operator follows them, then the keys of simulated participants, and
+ *     then those of the authority
  * @param steps gets all that the oracle executes after the set-up, as the steps of a sequence
  */
 record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep> steps) implements Workload {
@@ -104,10 +108,12 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
 
     @Override
     public Size size() {
-        int senders = 1 + Math.max(1, test.partyNames().size());
+        int senders = 1
+                + test.participantKeys().size()
+                + Math.max(1, test.partyNames().size());
         checkArgument(
                 generated.clients() + senders <= Size.CLIENTS_MAX,
-                "expected at most %s clients beside the operator and the parties, got %s",
+                "expected at most %s clients beside the operator, the parties and the simulated participants, got %s",
                 Size.CLIENTS_MAX - senders,
                 generated.clients());
         return new Size(generated.clients() + senders, generated.operations(), generated.together());
@@ -125,11 +131,16 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
 
     @Override
     public Optional<Identity> identity(int client) {
-        if (client > generated.clients()) {
-            return Optional.of(
-                    AUTHORITY_KEYS.get(client - generated.clients() - 1).get());
+        if (client >= firstAuthorityKey()) {
+            return Optional.of(authorityKey(client - firstAuthorityKey()));
+        } else if (client > generated.clients()) {
+            return Optional.of(test.participantKeys().get(client - generated.clients() - 1));
         }
         return Optional.of(client == generated.clients() ? OPERATOR : client(client));
+    }
+
+    private int firstAuthorityKey() {
+        return generated.clients() + 1 + test.participantKeys().size();
     }
 
     @Override
@@ -171,20 +182,26 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
     }
 
     private final class Run implements Session {
+        private final long seed;
         private final long clockSpeed;
         private final Parties parties;
         private final ServiceOracle oracle;
         private final Sender operator = new Sender();
+        private final List<Sender> participants =
+                test.participantKeys().stream().map(key -> new Sender()).toList();
         private final Map<ClientId, Draw> draws = new TreeMap<>();
+        /** By client, the commands that simulated participants send with its key. They go out with its next envelope. */
+        private final ListMultimap<Integer, RequestedOperation> lent = LinkedListMultimap.create();
+
         private final GeneratorContext context;
 
         Run(Setting setting) {
             List<ClientId> all = setting.clients();
             List<ClientId> clients = all.subList(0, generated.clients());
-            long seed =
-                    setting.genesis().groupId().bytes().asReadOnlyByteBuffer().getLong();
+            seed = setting.genesis().groupId().bytes().asReadOnlyByteBuffer().getLong();
             clockSpeed = RandomStream.named(seed, "clock speed").pick(CLOCK_SPEEDS);
-            parties = new Parties(setting.genesis(), all.subList(generated.clients() + 1, all.size()), clients);
+            parties = new Parties(
+                    setting.genesis(), all.subList(firstAuthorityKey(), all.size()), clients, test.participantIds());
             oracle = new ServiceOracle(test, setting, clients, parties);
             oracle.recordTo(steps);
             context = new GeneratorContext(test, oracle.view(), parties.names(), seed);
@@ -219,12 +236,46 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
 
         @Override
         public Actor actor(int client, RandomStream random) {
-            if (client >= generated.clients()) {
-                return client == generated.clients() ? operator : parties.key(client - generated.clients() - 1);
+            if (client >= firstAuthorityKey()) {
+                return parties.key(client - firstAuthorityKey());
+            } else if (client >= generated.clients()) {
+                return client == generated.clients() ? operator : participants.get(client - generated.clients() - 1);
             }
             Draw draw = new Draw(random, client, context);
             draws.put(draw.client(), draw);
-            return new DrawingClient(draw, parties);
+            return new DrawingClient(draw, this);
+        }
+
+        /**
+         * Gives some participants a turn, and returns the commands that they have sent with this client's key. Commands of
+         * different turns overtake each other, so all turns have the same seed. Otherwise honest sensors would disagree.
+         */
+        List<RequestedOperation> act(Draw draw) {
+            for (SimulatedParticipants each : test.participants()) {
+                if (oracle.hasServices() && !oracle.hasFailed() && draw.below(2) == 0) {
+                    ParticipantTurn turn = new ParticipantTurn(test, oracle.view(), seed);
+                    var unusedAsTheGroupHasItsOwnClock = each.act(turn);
+                    turn.moves().forEach(this::send);
+                }
+            }
+            return lent.removeAll(draw.clientNumber());
+        }
+
+        /** Each key has only a few commands on their way. Further ones are dropped, so that an outage builds no backlog. */
+        private void send(ParticipantTurn.Move move) {
+            RequestedOperation operation = operationOf(move.command());
+            if (move.sender() >= 0) {
+                if (lent.get(move.sender()).size() < generated.together()) {
+                    lent.put(move.sender(), operation);
+                }
+                return;
+            }
+            Sender sender = move.sender() == SequenceStep.Send.OPERATOR
+                    ? operator
+                    : participants.get(SequenceStep.Send.participantOf(move.sender()));
+            if (sender.unansweredCount() < generated.together()) {
+                sender.send(List.of(operation), reply -> {});
+            }
         }
 
         @Override
@@ -247,13 +298,13 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
     /** Sends the generator's commands a few at a time, and its queries as reads. */
     private final class DrawingClient implements Actor {
         private final Draw draw;
-        private final Parties parties;
+        private final Run run;
         private final ArrayDeque<RequestedOperation> unanswered = new ArrayDeque<>();
         private @Nullable Object upcoming;
         private int generatedAtLastPause;
 
-        DrawingClient(Draw draw, Parties parties) {
-            this.parties = parties;
+        DrawingClient(Draw draw, Run run) {
+            this.run = run;
             this.draw = draw;
         }
 
@@ -288,7 +339,7 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
 
         @Override
         public List<RequestedOperation> next() {
-            List<RequestedOperation> envelope = new ArrayList<>();
+            List<RequestedOperation> envelope = new ArrayList<>(isDone() ? List.of() : run.act(draw));
             int count = 1 + draw.below(generated.together());
             while (envelope.size() < count && !isDone() && !isQueryNext()) {
                 envelope.add(take());
@@ -301,7 +352,7 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
         public void answered(List<Reply> replies) {
             for (Reply reply : replies) {
                 RequestedOperation command = unanswered.remove();
-                parties.settle(command, reply, last -> test.text().ifDone(command, last, draw::remember));
+                run.parties.settle(command, reply, last -> test.text().ifDone(command, last, draw::remember));
             }
         }
 

@@ -171,7 +171,7 @@ class SequenceStageTest {
         Orders.describe(sim, Bug.NEVER_EXPIRES);
         Scenario failing = Simulation.generate(1, 4, sim.workload());
 
-        String report = new SequenceStage(sim, Optional.empty(), new CommandTally(List.of()))
+        String report = new SequenceStage(sim, Optional.empty(), new CommandTally(sim.workload()))
                 .explain(failing)
                 .orElseThrow();
 

@@ -386,6 +386,7 @@ final class BatchExecution {
         ByteString leaf = Leaf.newBuilder().setEvent(event).build().toByteString();
         answerBytes += leaf.size();
         events.add(new Execution.Answer(Optional.empty(), Optional.of(publication.topic()), leaf));
+        listener.published(publication.topic(), publication.payload());
     }
 
     Execution end() {

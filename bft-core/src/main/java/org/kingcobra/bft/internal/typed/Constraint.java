@@ -8,6 +8,7 @@ import java.lang.annotation.Annotation;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -20,11 +21,16 @@ import org.kingcobra.bft.schema.Since;
  * @param name such as {@code Size}
  * @param text such as {@code @Size(min=1, max=64)}. Refusals sign it, so its form never changes
  * @param since the first version of the service that has the constraint
+ * @param limits the numbers, or the sizes, at which the result of the test changes
  */
-record Constraint(String name, String text, int since, Predicate<Object> test) {
+record Constraint(String name, String text, int since, Predicate<Object> test, List<BigDecimal> limits) {
     private static final CharMatcher BLANK = CharMatcher.inRange('\0', ' ').or(CharMatcher.whitespace());
 
-    private record Rule(String arguments, Predicate<Object> test) {}
+    private record Rule(String arguments, Predicate<Object> test, List<BigDecimal> limits) {
+        Rule(String arguments, Predicate<Object> test) {
+            this(arguments, test, List.of());
+        }
+    }
 
     /** Throws an {@link IllegalArgumentException}, with the reason and the remedy, unless replicas can enforce it on this type. */
     static Constraint of(Annotation annotation, Class<?> type) {
@@ -33,7 +39,7 @@ record Constraint(String name, String text, int since, Predicate<Object> test) {
                 annotation.annotationType().getPackageName().matches("(jakarta|javax)\\.validation\\.constraints");
         Rule rule = rule(isStandard ? name : "", annotation, type);
         String text = "@" + name + (rule.arguments.isEmpty() ? "" : "(" + rule.arguments + ")");
-        return new Constraint(name, text, firstVersion(annotation), rule.test);
+        return new Constraint(name, text, firstVersion(annotation), rule.test, rule.limits);
     }
 
     /** Bean Validation treats the content of an empty {@code Optional} as null, which only these constraints refuse. */
@@ -52,20 +58,23 @@ record Constraint(String name, String text, int since, Predicate<Object> test) {
                 checkType(type, String.class);
                 yield new Rule("", value -> !BLANK.matchesAllOf((String) value));
             }
-            case "NotEmpty" -> new Rule("", size(type, 1, Integer.MAX_VALUE));
+            case "NotEmpty" -> size("", type, 1, Integer.MAX_VALUE);
             case "Size" -> {
                 int min = (int) attribute(annotation, "min");
                 int max = (int) attribute(annotation, "max");
-                yield new Rule("min=" + min + (max == Integer.MAX_VALUE ? "" : ", max=" + max), size(type, min, max));
+                yield size("min=" + min + (max == Integer.MAX_VALUE ? "" : ", max=" + max), type, min, max);
             }
             case "Positive", "PositiveOrZero", "Negative", "NegativeOrZero" ->
-                new Rule("", bound(type, BigDecimal.ZERO, name.startsWith("Positive"), name.endsWith("OrZero")));
+                bound("", type, BigDecimal.ZERO, name.startsWith("Positive"), name.endsWith("OrZero"));
             case "Min", "Max", "DecimalMin", "DecimalMax" -> {
                 String limit = attribute(annotation, "value").toString();
                 boolean isInclusive = !name.startsWith("Decimal") || (boolean) attribute(annotation, "inclusive");
-                yield new Rule(
+                yield bound(
                         limit + (isInclusive ? "" : ", inclusive=false"),
-                        bound(type, new BigDecimal(limit), name.endsWith("Min"), isInclusive));
+                        type,
+                        new BigDecimal(limit),
+                        name.endsWith("Min"),
+                        isInclusive);
             }
             case "Digits" ->
                 digits(type, (int) attribute(annotation, "integer"), (int) attribute(annotation, "fraction"));
@@ -89,10 +98,13 @@ record Constraint(String name, String text, int since, Predicate<Object> test) {
                 type.getSimpleName());
     }
 
-    private static Predicate<Object> size(Class<?> type, int min, int max) {
+    private static Rule size(String arguments, Class<?> type, int min, int max) {
         checkType(type, String.class, ByteString.class, Collection.class, Map.class);
         checkArgument(0 <= min && min <= max, "expected 0 <= min <= max, got %s and %s", min, max);
-        return value -> sizeOf(value) >= min && sizeOf(value) <= max;
+        return new Rule(
+                arguments,
+                value -> sizeOf(value) >= min && sizeOf(value) <= max,
+                List.of(BigDecimal.valueOf(min), BigDecimal.valueOf(max)));
     }
 
     private static int sizeOf(Object value) {
@@ -105,24 +117,30 @@ record Constraint(String name, String text, int since, Predicate<Object> test) {
     }
 
     /** NaN is within no bound, and the two zeros are equal. */
-    private static Predicate<Object> bound(Class<?> type, BigDecimal limit, boolean isLower, boolean isInclusive) {
+    private static Rule bound(String arguments, Class<?> type, BigDecimal limit, boolean isLower, boolean isInclusive) {
         checkType(type, Number.class);
         double rounded =
                 type == Float.class ? Float.parseFloat(limit.toString()) : Double.parseDouble(limit.toString());
-        return value -> {
+        Predicate<Object> test = value -> {
             double excess = value instanceof Double || value instanceof Float
                     ? ((Number) value).doubleValue() - rounded
                     : exact(value).compareTo(limit);
             return (isLower ? excess > 0 : excess < 0) || (isInclusive && excess == 0);
         };
+        return new Rule(arguments, test, List.of(limit));
     }
 
     private static Rule digits(Class<?> type, int integer, int fraction) {
         checkType(type, BigDecimal.class, BigInteger.class, Long.class, Integer.class, Short.class, Byte.class);
-        return new Rule("integer=" + integer + ", fraction=" + fraction, value -> {
+        Predicate<Object> test = value -> {
             BigDecimal number = exact(value);
             return number.precision() - number.scale() <= integer && number.scale() <= fraction;
-        });
+        };
+        BigDecimal tooLarge = BigDecimal.ONE.scaleByPowerOfTen(integer);
+        return new Rule(
+                "integer=" + integer + ", fraction=" + fraction,
+                test,
+                List.of(tooLarge, BigDecimal.ONE.scaleByPowerOfTen(-fraction)));
     }
 
     private static BigDecimal exact(Object number) {

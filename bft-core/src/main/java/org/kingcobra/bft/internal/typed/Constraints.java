@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.typed;
 
 import com.google.common.collect.Comparators;
+import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -36,6 +37,36 @@ public final class Constraints {
         }
     }
 
+    /** The constraints on one value, apart from those of the records within it. A generator of test data reads them. */
+    public static final class OnValue {
+        /** Allows every value. */
+        public static final OnValue NONE = new OnValue(Rules.NONE);
+
+        private final Rules rules;
+
+        private OnValue(Rules rules) {
+            this.rules = rules;
+        }
+
+        /** Whether a value satisfies the newest constraints. */
+        public boolean allows(Object value) {
+            return Constraints.NONE.inValue(value, rules, RecordCodec.NEWEST) == null;
+        }
+
+        /** The bounds of a number, or of the size of a text or a container, in all versions and in ascending order. */
+        public List<BigDecimal> limits() {
+            return rules.own().stream()
+                    .flatMap(constraint -> constraint.limits().stream())
+                    .sorted()
+                    .toList();
+        }
+
+        /** The constraints on a container's content. A map has its keys at position 0, and its values at position 1. */
+        public OnValue argument(int position) {
+            return new OnValue(rules.argument(position));
+        }
+    }
+
     private final Map<Class<?>, Shape.Struct> records;
     private final int newestVersion;
 
@@ -65,11 +96,9 @@ public final class Constraints {
                 .orElse(NONE);
     }
 
-    /** Whether a value satisfies the newest constraints of a field, apart from those of the records within it. */
-    public static boolean allows(Shape.Struct record, Shape.Field field, Object value) {
-        return !record.type().isRecord()
-                || record.isBox()
-                || NONE.inValue(value, rulesOf(record, field), RecordCodec.NEWEST) == null;
+    /** The constraints of one field. */
+    public static OnValue of(Shape.Struct record, Shape.Field field) {
+        return record.type().isRecord() && !record.isBox() ? new OnValue(rulesOf(record, field)) : OnValue.NONE;
     }
 
     /** The newest version that a constraint names, or 1. */

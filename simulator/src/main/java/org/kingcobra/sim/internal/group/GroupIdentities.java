@@ -1,6 +1,8 @@
 package org.kingcobra.sim.internal.group;
 
+import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -91,15 +93,30 @@ final class GroupIdentities {
                 .withStandbys(ids.subList(voters, ids.size() - spares));
         membership = Membership.first(ConfigurationChain.of(genesis), keys);
         envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), keys));
-        rules = new ExecutionLimits(
+        int entries = clients.size() * shape.pace().instances()
+                + SPARE_CLIENT_ENTRIES
+                + 2 * spares
+                + shape.deployment().standbys();
+        rules = rules(shape, entries, own.map(this::keysPerParty).orElse(0));
+    }
+
+    /** The table of clients is small, so that it fills. But each party's share of it must hold that party's keys. */
+    private static ExecutionLimits rules(SimGroup.Shape shape, int entries, int keysPerParty) {
+        ExecutionLimits rules = new ExecutionLimits(
                 shape.settings().window(),
                 shape.settings().checkpointInterval(),
-                clients.size() * shape.pace().instances()
-                        + SPARE_CLIENT_ENTRIES
-                        + 2 * spares
-                        + shape.deployment().standbys(),
+                entries,
                 REMEMBERED_BYTES_MAX,
                 PAGE_BYTES);
+        return rules.keysPerPartyMax() < keysPerParty
+                ? rules(shape, keysPerParty * Authority.KEYS_MAX, keysPerParty)
+                : rules;
+    }
+
+    /** The parties share the clients evenly, and one of them also has the operator. */
+    private int keysPerParty(Authority own) {
+        int parties = own.parties().size();
+        return parties == 0 ? 0 : 1 + IntMath.divide(clients.size() - parties - 1, parties, RoundingMode.CEILING);
     }
 
     /** A party runs one voter at most. With fewer parties than replicas, one operator runs them all. */

@@ -1,0 +1,220 @@
+package org.kingcobra.court.testing;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.bft.testing.SimulatedParticipants;
+import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands;
+import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.Panel;
+import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.court.client.Judge;
+
+/**
+ * A court with simulated arbiters, for {@code @SimTest} and jqwik. The test must also mount the ledger.
+ *
+ * <pre>{@code
+ * sim.service(Tickets::new)
+ *         .with(Ledger.mount(LedgerConfiguration.defaults(ServiceSim.operator().id(), 1_000_000)))
+ *         .with(SimulatedArbiters.of(7).withFaulty(2));
+ * }</pre>
+ *
+ * <p>The arbiters seal and reveal their votes in every open case. This class also plays the claimant and the accused
+ * in court: at random they concede, contest, appeal or stay silent. A test therefore reaches every way in which a
+ * service's dispute can end, including by missed deadlines.
+ *
+ * <p>This class is immutable and thread-safe.
+ */
+@API(status = API.Status.STABLE)
+public final class SimulatedArbiters implements SimulatedParticipants {
+    /** A simulated group has a limited number of clients. */
+    private static final int COUNT_MAX = 64;
+
+    /** Nobody tries to guess a vote or a nonce here. */
+    private static final Digest SECRET = Digest.of(ByteString.copyFromUtf8("simulated secret"));
+
+    private static final List<Vote> HONEST_VOTES =
+            List.of(Vote.UPHOLD, Vote.REJECT, Vote.UPHOLD, Vote.REJECT, Vote.ABSTAIN);
+
+    private enum Fault {
+        VOTES_AGAINST,
+        NEVER_VOTES,
+        NEVER_REVEALS
+    }
+
+    private enum Defense {
+        CONCEDES,
+        CONTESTS_BEFORE_ALL,
+        CONTESTS_BEFORE_A_PANEL,
+        STAYS_SILENT
+    }
+
+    /** The choices of one turn. They apply to all cases, so that a turn keeps its meaning when a failure is shrunk. */
+    private record Choices(Vote honestVote, Fault fault, Defense defense, boolean appeals, boolean continues) {
+        Choices(Turn turn) {
+            this(
+                    HONEST_VOTES.get(turn.below(HONEST_VOTES.size())),
+                    Fault.values()[turn.below(Fault.values().length)],
+                    Defense.values()[turn.below(Defense.values().length)],
+                    turn.below(2) == 0,
+                    turn.below(3) > 0);
+        }
+    }
+
+    private final CourtRules rules;
+    private final int faulty;
+    private final Optional<Judge> judge;
+
+    private SimulatedArbiters(CourtRules rules, int faulty, Optional<Judge> judge) {
+        this.rules = rules;
+        this.faulty = faulty;
+        this.judge = judge;
+    }
+
+    /**
+     * Creates honest arbiters, which agree on a random vote. The court has the default rules, and the test's operator is
+     * its authority.
+     *
+     * @param count 1 to 64. Only a court of more than five arbiters draws random panels and hears appeals
+     * @return the arbiters {@code arbiter 0}, {@code arbiter 1} and so on
+     * @throws IllegalArgumentException if the count is out of range
+     */
+    public static SimulatedArbiters of(int count) {
+        checkArgument(count >= 1 && count <= COUNT_MAX, "expected 1 to %s arbiters, got %s", COUNT_MAX, count);
+        List<ClientId> keys = namesOf(count).stream()
+                .map(name -> ServiceHarness.identity(name).id())
+                .toList();
+        return new SimulatedArbiters(
+                CourtRules.defaults(ServiceHarness.identity("operator").id(), keys), 0, Optional.empty());
+    }
+
+    private static List<String> namesOf(int count) {
+        return IntStream.range(0, count).mapToObj(number -> "arbiter " + number).toList();
+    }
+
+    /**
+     * Makes some arbiters faulty. They collude, and either vote against the honest ones, never vote, or never reveal
+     * their votes.
+     *
+     * @param count how many of the last {@link #keys} are faulty
+     * @return a changed copy
+     * @throws IllegalArgumentException if the count is negative, or exceeds the number of arbiters
+     */
+    public SimulatedArbiters withFaulty(int count) {
+        checkArgument(
+                count >= 0 && count <= keys().size(), "expected 0 to %s faulty arbiters, got %s", keys().size(), count);
+        return new SimulatedArbiters(rules, count, judge);
+    }
+
+    /**
+     * Lets the honest arbiters decide by a rule instead of at random.
+     *
+     * @param honest a deterministic function of the case
+     * @return a changed copy
+     */
+    public SimulatedArbiters withJudge(Judge honest) {
+        return new SimulatedArbiters(rules, faulty, Optional.of(honest));
+    }
+
+    /**
+     * Changes the rules of the court, such as its fees or its response time.
+     *
+     * @param change receives the current rules, and must keep their arbiters
+     * @return a changed copy
+     * @throws IllegalArgumentException if the new rules have other arbiters
+     */
+    public SimulatedArbiters withRules(UnaryOperator<CourtRules> change) {
+        CourtRules changed = change.apply(rules);
+        checkArgument(changed.arbiters().equals(keys()), "expected rules that keep the simulated arbiters");
+        return new SimulatedArbiters(changed, faulty, judge);
+    }
+
+    /**
+     * Returns the arbiters. A test that mounts a court of its own must enrol these.
+     *
+     * @return their public keys, which are the same in every run
+     */
+    public List<ClientId> keys() {
+        return rules.arbiters();
+    }
+
+    @Override
+    public List<Mount> mounts() {
+        return List.of(Court.mount(rules));
+    }
+
+    @Override
+    public List<String> keyNames() {
+        return namesOf(keys().size());
+    }
+
+    @Override
+    public Optional<Instant> act(Turn turn) {
+        Choices choices = new Choices(turn);
+        boolean hasMoved = false;
+        for (CourtCase open :
+                turn.ask(new CourtCommands.ListCases(Optional.empty(), 0)).orThrow()) {
+            for (ClientId key : open.awaited()) {
+                Optional<Command<?>> move = move(open, key, choices);
+                move.ifPresent(command -> turn.send(key, command));
+                hasMoved |= move.isPresent();
+            }
+        }
+        return hasMoved && choices.continues() ? Optional.of(turn.now()) : Optional.empty();
+    }
+
+    private Optional<Command<?>> move(CourtCase open, ClientId key, Choices choices) {
+        long number = open.number();
+        boolean isFaulty = keys().indexOf(key) >= keys().size() - faulty;
+        return switch (open.phase()) {
+            case ANSWER -> answer(number, choices);
+            case NONCE, ACCUSED_NONCE -> Optional.of(new CourtCommands.RevealNonce(number, SECRET));
+            case SEAL ->
+                isFaulty && choices.fault() == Fault.NEVER_VOTES
+                        ? Optional.empty()
+                        : Optional.of(seal(open, key, isFaulty, choices));
+            case REVEAL -> isFaulty && choices.fault() == Fault.NEVER_REVEALS ? Optional.empty() : reveal(open, key);
+            case APPEAL ->
+                Optional.of(choices.appeals() ? new CourtCommands.Appeal(number) : new CourtCommands.Concede(number));
+        };
+    }
+
+    private static Optional<Command<?>> answer(long number, Choices choices) {
+        return switch (choices.defense()) {
+            case CONCEDES -> Optional.of(new CourtCommands.Concede(number));
+            case CONTESTS_BEFORE_ALL -> Optional.of(new CourtCommands.Contest(number));
+            case CONTESTS_BEFORE_A_PANEL ->
+                Optional.of(new CourtCommands.Contest(number, CourtCase.commitment(SECRET), choices.appeals()));
+            case STAYS_SILENT -> Optional.empty();
+        };
+    }
+
+    private Command<?> seal(CourtCase open, ClientId arbiter, boolean isFaulty, Choices choices) {
+        Vote honest = judge.map(rule -> rule.judge(open.matter())).orElse(choices.honestVote());
+        Vote opposite = honest == Vote.UPHOLD ? Vote.REJECT : Vote.UPHOLD;
+        return new CourtCommands.SealVote(
+                open.number(), open.panels().size() - 1, Panel.seal(arbiter, isFaulty ? opposite : honest, SECRET));
+    }
+
+    private static Optional<Command<?>> reveal(CourtCase open, ClientId arbiter) {
+        Optional<Digest> seal = open.panel().ballot(arbiter).flatMap(Panel.Ballot::seal);
+        return Stream.of(Vote.values())
+                .filter(vote -> seal.equals(Optional.of(Panel.seal(arbiter, vote, SECRET))))
+                .findFirst()
+                .map(vote -> new CourtCommands.RevealVote(open.number(), vote, SECRET));
+    }
+}

@@ -1,0 +1,156 @@
+package org.kingcobra.sim.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.bft.testing.SimulatedParticipants;
+import org.kingcobra.sim.junit.SimRuns.ReportPage;
+import org.kingcobra.sim.service.ServiceSim;
+
+/** A test reaches a service's listeners through simulated participants, and reports the handlers that it did not reach. */
+class ListenersAndTimersTest {
+    private static final Settings SEQUENCES = new Settings(5, 0, "", "");
+    private static final Settings SCHEDULES = new Settings(0, 2, "", "");
+    private static final String REFUSED_TIMER =
+            "the timer Close never ran, or never ran to its end, so it is not tested";
+
+    record Ring(int times) implements Command<Done> {}
+
+    record Rang(int times) {}
+
+    record Open() implements Command<Done> {}
+
+    record Close() {}
+
+    record Sweep() {}
+
+    enum Refusal {
+        JAMMED
+    }
+
+    static final class Bell {
+        Bell(Definition service) {
+            service.event(Rang.class);
+            service.action(Ring.class, (ring, call) -> call.publish(new Rang(ring.times())));
+        }
+    }
+
+    static final class Door {
+        private final ServiceCell<Integer> rings;
+
+        Door(Definition service) {
+            rings = service.cell("rings", Integer.class, 0);
+            service.on(Rang.class, (rang, call) -> rings.update(old -> old + rang.times()));
+            service.action(Open.class, (open, call) -> {
+                call.after(Duration.ofSeconds(1), new Close());
+                call.after(Duration.ofSeconds(1), new Sweep());
+            });
+            service.timer(Close.class, (close, call) -> call.require(false, Refusal.JAMMED));
+            service.timer(Sweep.class, (sweep, call) -> {});
+        }
+    }
+
+    static final class Visitors implements SimulatedParticipants {
+        @Override
+        public List<Mount> mounts() {
+            return List.of(Services.mount(Bell::new));
+        }
+
+        @Override
+        public List<String> keyNames() {
+            return List.of("visitor", "guest 1", "guest 2", "guest 3");
+        }
+
+        @Override
+        public Optional<Instant> act(Turn turn) {
+            turn.send(ServiceHarness.identity("visitor").id(), new Ring(1 + turn.below(3)));
+            turn.send(ServiceHarness.identity("a key that the test lacks").id(), new Ring(1_000));
+            return Optional.empty();
+        }
+    }
+
+    private final Sim sim = new Sim();
+    private final ServiceSim<Door> door = sim.service(Door::new);
+
+    private List<String> run(Settings settings) {
+        return new SimRuns(sim, Optional.empty(), settings, new ReportPage("page"), 0).run();
+    }
+
+    private void assertFails(Settings settings, String... parts) {
+        String report = String.valueOf(
+                assertThrows(AssertionError.class, () -> run(settings)).getMessage());
+        for (String part : parts) {
+            assertTrue(report.contains(part), report);
+        }
+    }
+
+    @Test
+    void theReportNamesEachListenerAndTimerThatNeverCompleted() {
+        door.with(Services.mount(Bell::new));
+
+        assertEquals(
+                List.of("the listener of Rang never ran, or never ran to its end, so it is not tested", REFUSED_TIMER),
+                run(SEQUENCES));
+    }
+
+    @Test
+    void simulatedParticipantsReachAListenerAndACheckSeesTheirEvents() {
+        door.with(new Visitors())
+                .always((service, group) -> assertEquals(
+                        group.events(Rang.class).stream().mapToInt(Rang::times).sum(), service.rings.get()))
+                .after(Ring.class, call -> {
+                    assertTrue(call.request().times() <= 3);
+                    assertEquals(
+                            call.before().events(Rang.class).size() + 1,
+                            call.after().events(Rang.class).size());
+                });
+
+        assertEquals(List.of(REFUSED_TIMER), run(SEQUENCES));
+    }
+
+    @Test
+    void aFailureBehindAListenerShrinksToTheParticipantsCommand() {
+        door.with(new Visitors()).always(service -> assertEquals(0, service.rings.get()));
+
+        assertFails(
+                SEQUENCES,
+                "requests after the set-up: 1,",
+                "harness.client(\"visitor\").submit(new ListenersAndTimersTest.Ring(");
+    }
+
+    @Tag("full")
+    @Test
+    void simulatedParticipantsAlsoActInASimulatedGroup() {
+        door.parties("a").with(new Visitors()).always(service -> assertEquals(0, service.rings.get()));
+
+        assertFails(SCHEDULES, "of visitor (party");
+    }
+
+    @Test
+    void aFailureSaysThatATimerWasRefused() {
+        door.setUp(new Open()).atEnd(service -> assertEquals(1, 2));
+
+        assertFails(SEQUENCES, "fires Close[], Sweep[]; service door refused the timer Close", "JAMMED");
+    }
+
+    @Test
+    void aCheckCannotAskForAnEventThatNoServicePublishes() {
+        door.always((service, group) -> group.events(Rang.class));
+
+        assertFails(SEQUENCES, "no service of this test publishes Rang");
+    }
+}
