@@ -1,0 +1,94 @@
+package org.kingcobra.docs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.platform.engine.reporting.ReportEntry;
+import org.junit.platform.launcher.EngineFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherConfig;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
+
+/** An example with the folder layout of Maven, compiled against the class path of this build. */
+final class CompiledExample implements AutoCloseable {
+    private final URLClassLoader loader;
+
+    CompiledExample(Path sources, Path classes) throws IOException {
+        Stream<String> options =
+                Stream.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString());
+        try (Stream<Path> files = Files.walk(sources)) {
+            String[] arguments = Stream.concat(
+                            options, files.map(Path::toString).filter(file -> file.endsWith(".java")))
+                    .toArray(String[]::new);
+            assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments));
+        }
+        loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, CompiledExample.class.getClassLoader());
+    }
+
+    /** Runs a program, and returns what it has printed. */
+    String run(String mainClass, String... arguments) throws ReflectiveOperationException {
+        PrintStream standard = System.out;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        try {
+            System.setOut(new PrintStream(printed, true, UTF_8));
+            loader.loadClass(mainClass).getMethod("main", String[].class).invoke(null, (Object) arguments);
+        } finally {
+            System.setOut(standard);
+        }
+        return printed.toString(UTF_8);
+    }
+
+    /** Also fails if a simulation warns that it has not reached a request, a listener or a timer. */
+    void assertPasses(String testClass) throws ClassNotFoundException {
+        // This build's own filters and listeners must not see the example's test.
+        LauncherConfig plain = LauncherConfig.builder()
+                .enablePostDiscoveryFilterAutoRegistration(false)
+                .enableTestExecutionListenerAutoRegistration(false)
+                .build();
+        SummaryGeneratingListener listener = new SummaryGeneratingListener();
+        List<ReportEntry> warnings = new ArrayList<>();
+        LauncherFactory.create(plain)
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(selectClass(loader.loadClass(testClass)))
+                                .filters(EngineFilter.includeEngines("junit-jupiter"))
+                                .build(),
+                        listener,
+                        new TestExecutionListener() {
+                            @Override
+                            public void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
+                                warnings.add(entry);
+                            }
+                        });
+        TestExecutionSummary summary = listener.getSummary();
+        assertEquals(
+                List.of(),
+                summary.getFailures().stream()
+                        .map(TestExecutionSummary.Failure::getException)
+                        .toList());
+        assertTrue(summary.getTestsSucceededCount() > 0);
+        assertEquals(List.of(), warnings);
+    }
+
+    @Override
+    public void close() throws IOException {
+        loader.close();
+    }
+}
