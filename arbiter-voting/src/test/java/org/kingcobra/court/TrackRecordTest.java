@@ -196,14 +196,16 @@ class TrackRecordTest {
     }
 
     private static int named(List<Map<Integer, Boolean>> cases, Cusum test) {
+        Map<Integer, Integer> overall = new TreeMap<>();
         Table<Boolean, Integer, Integer> scoresByVerdict = TreeBasedTable.create();
         Set<Integer> named = new TreeSet<>();
         for (Map<Integer, Boolean> votes : cases) {
             boolean verdict = 2 * Collections.frequency(votes.values(), true) > votes.size();
-            Map<Integer, Integer> scores = scoresByVerdict.row(verdict);
-            votes.forEach(
-                    (judge, vote) -> scores.put(judge, test.next(scores.getOrDefault(judge, 0), vote != verdict)));
-            named.addAll(Maps.filterValues(scores, test::isAlarm).keySet());
+            for (Map<Integer, Integer> scores : List.of(overall, scoresByVerdict.row(verdict))) {
+                votes.forEach(
+                        (judge, vote) -> scores.put(judge, test.next(scores.getOrDefault(judge, 0), vote != verdict)));
+                named.addAll(Maps.filterValues(scores, test::isAlarm).keySet());
+            }
         }
         return named.size();
     }

@@ -234,7 +234,7 @@ final class MarketAct {
                     .client(name)
                     .call(new LookUpMember(participants.id(name)))
                     .track();
-            int testsOfAVote = population.conduct(name) == Conduct.HONEST ? 2 : 1;
+            int testsOfAVote = population.conduct(name) == Conduct.HONEST ? 3 : 1;
             ofRecords +=
                     testsOfAVote * (track.votesWith() + track.votesAgainst()) + track.claimsWon() + track.claimsLost();
         }
