@@ -2,7 +2,6 @@ import java.math.BigDecimal;
 import java.time.*;
 import java.util.*;
 import org.kingcobra.bft.*;
-import org.kingcobra.fusion.*;
 import org.kingcobra.fusion.service.*;
 import org.kingcobra.fusion.service.ChannelRules.*;
 import org.kingcobra.fusion.service.FusionRequests.*;
@@ -34,10 +33,9 @@ public class FaultySensor {
             }
 
             ClosedRound round = owner.call(new GetLatest("hall", 1, Optional.empty())).get(0);
-            if (round.result() instanceof FusionResult.Fused fused) {
-                System.out.println(fused.bounds().lo() + " to " + fused.bounds().hi()); // prints: 19 to 22
-                System.out.println(names[fused.accused().get(0).sensor()]); // prints: south
-            }
+            FusedValue fused = round.value().orElseThrow();
+            System.out.println(fused.lower() + " to " + fused.upper()); // prints: 19 to 22
+            System.out.println(names[round.result().accused().get(0).sensor()]); // prints: south
         }
     }
 }

@@ -31,6 +31,9 @@ public enum Estimator {
     /**
      * How far the exact estimate can be from the true value while at most tau sensors are faulty or missing, in
      * half-widths of the widest honest reading. The bound is proven and tight (docs/explanation/fusion.md, section 4.4).
+     *
+     * @param parameters the number of sensors and tau
+     * @return the bound, as a multiple of that half-width
      */
     @API(status = API.Status.EXPERIMENTAL)
     public Fraction errorMax(FusionParameters parameters) {

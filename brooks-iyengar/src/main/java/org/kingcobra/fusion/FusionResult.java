@@ -5,44 +5,38 @@ import org.apiguardian.api.API;
 
 /**
  * The result of fusing one round of sensor reports. Each result has exactly one {@link Outcome}: the first, in
- * declaration order, whose condition is met.
+ * declaration order, whose condition is met. Results are immutable and thread-safe.
  */
 @API(status = API.Status.STABLE)
 public sealed interface FusionResult {
     /** The name of each kind of result, in the order in which they are tested (docs/explanation/fusion.md, section 7). */
     enum Outcome {
+        /** More than tau sensors did not report. */
         TOO_FEW_READINGS,
+        /** Missing sensors and provably faulty ones together exceed tau. */
         ASSUMPTION_VIOLATED,
+        /** No point lies in enough intervals. */
         NO_QUORUM,
+        /** The round has a value. */
         FUSED
     }
 
-    /** Calls the one method of {@code cases} that fits this value, and returns its result. */
-    <R> R match(Cases<R> cases);
-
+    /**
+     * Names the kind of this result.
+     *
+     * @return the outcome
+     */
     Outcome outcome();
 
-    /** The sensors that this round gives evidence against, by ascending index. */
+    /**
+     * The sensors that this round gives evidence against, by ascending index.
+     *
+     * @return an immutable list, which is empty if the round accuses nobody
+     */
     List<Accused> accused();
-
-    /** One branch for each outcome. */
-    interface Cases<R> {
-        R tooFewReadings(TooFewReadings result);
-
-        R assumptionViolated(AssumptionViolated result);
-
-        R noQuorum(NoQuorum result);
-
-        R fused(Fused result);
-    }
 
     /** More than tau sensors did not report, so no point can qualify. {@code present} counts the usable readings. */
     record TooFewReadings(int present, int needed) implements FusionResult {
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.tooFewReadings(this);
-        }
-
         @Override
         public Outcome outcome() {
             return Outcome.TOO_FEW_READINGS;
@@ -56,13 +50,15 @@ public sealed interface FusionResult {
 
     /** Missing sensors and provably faulty ones together exceed tau: nothing may be concluded about the others. */
     record AssumptionViolated(List<Accused> provenFaulty, int missing, int tau) implements FusionResult {
+        /**
+         * Copies the list.
+         *
+         * @param provenFaulty the sensors against which the round holds proof
+         * @param missing how many sensors did not report
+         * @param tau how many sensors may be faulty
+         */
         public AssumptionViolated {
             provenFaulty = List.copyOf(provenFaulty);
-        }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.assumptionViolated(this);
         }
 
         @Override
@@ -78,11 +74,6 @@ public sealed interface FusionResult {
 
     /** No point is covered often enough: at least {@code minFaulty} sensors, more than tau, are faulty or missing. */
     record NoQuorum(int maxOverlap, int needed, int present, int minFaulty) implements FusionResult {
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.noQuorum(this);
-        }
-
         @Override
         public Outcome outcome() {
             return Outcome.NO_QUORUM;
@@ -110,14 +101,20 @@ public sealed interface FusionResult {
             List<Accused> accused,
             int tau)
             implements FusionResult {
+        /**
+         * Copies the lists.
+         *
+         * @param bounds the interval that contains the true value
+         * @param estimate the point estimate
+         * @param regions the qualifying pieces, from left to right
+         * @param maxOverlap the most readings that share a point
+         * @param present the number of usable readings
+         * @param accused the sensors whose readings meet no region
+         * @param tau how many sensors may be faulty
+         */
         public Fused {
             regions = List.copyOf(regions);
             accused = List.copyOf(accused);
-        }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.fused(this);
         }
 
         @Override
@@ -134,6 +131,8 @@ public sealed interface FusionResult {
         /**
          * Checks the values.
          *
+         * @param sensor the sensor's index
+         * @param evidence the class of the evidence
          * @throws IllegalArgumentException if the index is negative
          */
         public Accused {
@@ -151,6 +150,9 @@ public sealed interface FusionResult {
         /**
          * Checks the values.
          *
+         * @param lo the lower end, in whole units
+         * @param hi the upper end, in whole units
+         * @param weight how many readings cover the region
          * @throws IllegalArgumentException if lo exceeds hi, or the weight is below 1
          */
         public Region {

@@ -24,6 +24,8 @@ public record HalfWidth(BigDecimal absolute, BigDecimal percent) {
     /**
      * Checks the values, and removes their trailing zeros, so that equal half-widths are equal records.
      *
+     * @param absolute the fixed part, in the physical unit
+     * @param percent the relative part, in percent
      * @throws IllegalArgumentException if a part is negative or has over 100 digits, or the percentage is 100 or more
      */
     public HalfWidth {
@@ -52,6 +54,7 @@ public record HalfWidth(BigDecimal absolute, BigDecimal percent) {
      * Returns a half-width that is the same for all readings.
      *
      * @param absolute in the physical unit of the readings
+     * @return a half-width without a percentage
      * @throws IllegalArgumentException if it is negative
      */
     public static HalfWidth of(BigDecimal absolute) {
@@ -61,6 +64,8 @@ public record HalfWidth(BigDecimal absolute, BigDecimal percent) {
     /**
      * Reads a half-width such as {@code 0.5}, {@code 2%} or {@code 0.5+2%}.
      *
+     * @param text a number, a percentage, or both with a plus sign between them
+     * @return the half-width
      * @throws IllegalArgumentException if the text has another form, or as the constructor does
      */
     public static HalfWidth parse(String text) {
@@ -76,7 +81,12 @@ public record HalfWidth(BigDecimal absolute, BigDecimal percent) {
                 absolute == null ? BigDecimal.ZERO : new BigDecimal(absolute), new BigDecimal(parts.group(2)));
     }
 
-    /** Returns the exact half-width of a reading. Both are in the physical unit. */
+    /**
+     * Returns the exact half-width of a reading. Both are in the physical unit.
+     *
+     * @param reading the measured value
+     * @return the fixed part plus the percentage of the reading's magnitude
+     */
     public BigDecimal at(BigDecimal reading) {
         return percent.signum() == 0
                 ? absolute

@@ -16,14 +16,19 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
 
     /** The result of checking two ends, in order of precedence. */
     public enum Status {
+        /** The ends form an interval. */
         LEGAL,
+        /** The ends are in the wrong order. */
         LOWER_END_ABOVE_UPPER_END,
+        /** An end is beyond {@link Interval#LIMIT}. */
         END_OUT_OF_RANGE
     }
 
     /**
      * Checks the values.
      *
+     * @param lo the lower end, in whole units
+     * @param hi the upper end, in whole units
      * @throws IllegalArgumentException unless {@link #check} finds them legal
      */
     public Interval {
@@ -34,12 +39,23 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
         }
     }
 
-    /** The interval of width 0 at this value. */
+    /**
+     * The interval of width 0 at this value.
+     *
+     * @param value the point, in whole units
+     * @return the interval whose ends are both this value
+     */
     public static Interval point(long value) {
         return new Interval(value, value);
     }
 
-    /** Checks the arguments of the constructor, without throwing. */
+    /**
+     * Checks the arguments of the constructor, without throwing.
+     *
+     * @param lo the lower end, in whole units
+     * @param hi the upper end, in whole units
+     * @return the first defect, or {@link Status#LEGAL}
+     */
     public static Status check(long lo, long hi) {
         if (lo > hi) {
             return Status.LOWER_END_ABOVE_UPPER_END;
@@ -47,20 +63,41 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
         return lo < -LIMIT || hi > LIMIT ? Status.END_OUT_OF_RANGE : Status.LEGAL;
     }
 
-    /** The distance between the ends, which is 0 for a point. */
+    /**
+     * The distance between the ends, which is 0 for a point.
+     *
+     * @return the width in whole units
+     */
     public long width() {
         return hi - lo;
     }
 
+    /**
+     * Tests whether a point lies in this interval, including its ends.
+     *
+     * @param x the point, in whole units
+     * @return true if it does
+     */
     public boolean contains(long x) {
         return lo <= x && x <= hi;
     }
 
+    /**
+     * Tests whether another interval lies wholly in this one.
+     *
+     * @param other the other interval
+     * @return true if it does
+     */
     public boolean contains(Interval other) {
         return lo <= other.lo && other.hi <= hi;
     }
 
-    /** Whether the intervals share a point. Intervals that touch do. */
+    /**
+     * Whether the intervals share a point. Intervals that touch do.
+     *
+     * @param other the other interval
+     * @return false if there is a gap between them
+     */
     public boolean intersects(Interval other) {
         return lo <= other.hi && other.lo <= hi;
     }

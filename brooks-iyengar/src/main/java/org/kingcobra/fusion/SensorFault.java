@@ -18,7 +18,11 @@ public enum SensorFault {
     /** The sensor did not report. Omissions are counted apart from the other classes. */
     OMISSION;
 
-    /** Whether the evidence convinces a third party that does not trust tau. */
+    /**
+     * Whether the evidence convinces a third party that does not trust tau.
+     *
+     * @return true if it is a proof for any tau
+     */
     public boolean isProof() {
         return this == EQUIVOCATION || this == PROTOCOL_VIOLATION;
     }

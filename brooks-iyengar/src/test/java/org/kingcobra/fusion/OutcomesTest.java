@@ -14,6 +14,7 @@ import static org.kingcobra.fusion.SensorFault.PROTOCOL_VIOLATION;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.AssumptionViolated;
@@ -67,32 +68,12 @@ class OutcomesTest {
     }
 
     @Test
-    void everyOutcomeHasItsOwnBranch() {
-        FusionResult.Cases<Outcome> name = new FusionResult.Cases<>() {
-            @Override
-            public Outcome tooFewReadings(TooFewReadings result) {
-                return Outcome.TOO_FEW_READINGS;
-            }
-
-            @Override
-            public Outcome assumptionViolated(AssumptionViolated result) {
-                return Outcome.ASSUMPTION_VIOLATED;
-            }
-
-            @Override
-            public Outcome noQuorum(NoQuorum result) {
-                return Outcome.NO_QUORUM;
-            }
-
-            @Override
-            public Outcome fused(FusionResult.Fused result) {
-                return Outcome.FUSED;
-            }
-        };
-        for (String round : List.of("- - [0,1]", "= ! [0,1]", "[0,1] [2,3] [4,5]", "[0,1] [0,1] [0,1]")) {
-            FusionResult result = fuse(round, 1);
-            assertEquals(result.outcome(), result.match(name));
-        }
+    void everyResultNamesItsOutcome() {
+        assertEquals(
+                List.of(Outcome.values()),
+                Stream.of("- - [0,1]", "= ! [0,1]", "[0,1] [2,3] [4,5]", "[0,1] [0,1] [0,1]")
+                        .map(round -> fuse(round, 1).outcome())
+                        .toList());
     }
 
     @Test

@@ -42,6 +42,16 @@ public record ClosedRound(
             List<Integer> excluded,
             boolean tauOrWidthIsWrong,
             boolean isDetectionOff) {
+        /**
+         * Copies the lists.
+         *
+         * @param drifting the sensors that lean to one side
+         * @param alarmed the sensors with an active alarm
+         * @param silent the sensors without a usable reading
+         * @param excluded the sensors that the owner has excluded
+         * @param tauOrWidthIsWrong whether more than tau sensors seem faulty
+         * @param isDetectionOff whether too few sensors reported to compare them
+         */
         public Watch {
             drifting = List.copyOf(drifting);
             alarmed = List.copyOf(alarmed);
@@ -50,7 +60,11 @@ public record ClosedRound(
         }
     }
 
-    /** Returns the estimate and the bounds in the physical unit, or empty if too few sensors reported or agreed. */
+    /**
+     * Returns the estimate and the bounds in the physical unit, or empty if too few sensors reported or agreed.
+     *
+     * @return the value, if the outcome is {@link FusionResult.Outcome#FUSED}
+     */
     public Optional<FusedValue> value() {
         return result instanceof Fused fused
                 ? Optional.of(new FusedValue(

@@ -24,6 +24,7 @@ import org.kingcobra.fusion.service.ChannelRules.Sensor;
  */
 @API(status = API.Status.STABLE)
 public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRules rules) {
+    /** The epoch of a group's first channel. */
     public static final long FIRST_EPOCH = 1;
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra fusion configuration");
@@ -31,6 +32,10 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
     /**
      * Checks the values.
      *
+     * @param channel the channel's full name
+     * @param owner the channel's owner
+     * @param epoch the number of this configuration
+     * @param rules the channel's settings
      * @throws IllegalArgumentException if the channel's name is illegal, or the epoch is below {@link #FIRST_EPOCH}
      */
     public FusionConfig {
@@ -40,13 +45,22 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
 
     /**
      * The configuration that the group's first {@code CreateChannel} command gives. Later commands get later epochs.
+     *
+     * @param channel the channel's full name
+     * @param owner the channel's owner
+     * @param rules the channel's settings
+     * @return a configuration of {@link #FIRST_EPOCH}
      */
     @API(status = API.Status.INTERNAL)
     public static FusionConfig first(String channel, ClientId owner, ChannelRules rules) {
         return new FusionConfig(channel, owner, FIRST_EPOCH, rules);
     }
 
-    /** The SHA-256 of this configuration, which identifies it in a submission. */
+    /**
+     * The SHA-256 of this configuration, which identifies it in a submission.
+     *
+     * @return a hash of the name, the owner, the epoch and the rules
+     */
     public Digest digest() {
         return Digest.hasher()
                 .addSized(DOMAIN)
@@ -54,12 +68,21 @@ public record FusionConfig(String channel, ClientId owner, long epoch, ChannelRu
                 .digest();
     }
 
-    /** The service that owns the channel, or empty if a client does. */
+    /**
+     * The service that owns the channel, or empty if a client does.
+     *
+     * @return the name of the service's mount
+     */
     public Optional<String> service() {
         return ChannelNames.serviceOf(channel);
     }
 
-    /** The sensor with this index, from 0. */
+    /**
+     * The sensor with this index, from 0.
+     *
+     * @param index the sensor's position in the rules
+     * @return the sensor
+     */
     public Sensor sensor(int index) {
         return rules.sensors().get(index);
     }

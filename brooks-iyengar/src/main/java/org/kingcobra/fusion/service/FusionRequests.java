@@ -14,7 +14,7 @@ import org.kingcobra.fusion.HalfWidth;
 
 /**
  * The commands, queries and answers of {@link FusionService}. A constructor
- * throws an {@link IllegalArgumentException} for an argument beyond its limit.
+ * throws an {@link IllegalArgumentException} for an argument beyond its limit. The requests are thread-safe.
  *
  * <p>A channel belongs to the service that creates it in a nested call, or else to the client. A service names its own
  * channels by the short names that it gave them, and a client's channel as {@code /NAME}. Everybody else names a service's
@@ -42,6 +42,12 @@ public final class FusionRequests {
      */
     @API(status = API.Status.STABLE)
     public record CreateChannel(String channel, ChannelRules rules) implements Command<FusionConfig> {
+        /**
+         * Checks the name.
+         *
+         * @param channel the channel's name
+         * @param rules the channel's settings
+         */
         public CreateChannel {
             LegalNames.check(channel);
         }
@@ -92,11 +98,23 @@ public final class FusionRequests {
     @API(status = API.Status.EXPERIMENTAL)
     public record SubmitReadings(String channel, Digest rules, List<Reading> readings)
             implements Command<List<FusionStatus>> {
+        /**
+         * Checks that there are 1 to {@link FusionRequests#ROUNDS_PER_COMMAND_MAX} readings.
+         *
+         * @param channel the channel's name
+         * @param rules the digest of the configuration
+         * @param readings one interval for each round
+         */
         public SubmitReadings {
             checkCount(readings, "readings");
         }
 
-        /** Submits readings under this configuration. */
+        /**
+         * Submits readings under this configuration.
+         *
+         * @param config the channel's configuration
+         * @param readings one interval for each round
+         */
         public SubmitReadings(FusionConfig config, List<Reading> readings) {
             this(config.channel(), config.digest(), readings);
         }
@@ -111,6 +129,8 @@ public final class FusionRequests {
         /**
          * Checks the values.
          *
+         * @param channel the channel's name
+         * @param values the values, of any sensors and rounds
          * @throws IllegalArgumentException unless they are 1 to {@link #VALUES_PER_COMMAND_MAX}
          */
         public SubmitValues {
@@ -129,6 +149,12 @@ public final class FusionRequests {
     /** Closes rounds of a channel that has no period, and answers with their results without regions. */
     @API(status = API.Status.EXPERIMENTAL)
     public record CloseRounds(String channel, List<Long> rounds) implements Command<List<RoundAnswer>> {
+        /**
+         * Checks that there are 1 to {@link FusionRequests#ROUNDS_PER_COMMAND_MAX} rounds.
+         *
+         * @param channel the channel's name
+         * @param rounds the numbers of the rounds
+         */
         public CloseRounds {
             checkCount(rounds, "rounds");
         }
@@ -148,6 +174,8 @@ public final class FusionRequests {
         /**
          * Checks the values.
          *
+         * @param channel the channel's name
+         * @param rounds the numbers of the rounds
          * @throws IllegalArgumentException unless there are 1 to {@link #ROUNDS_PER_COMMAND_MAX} distinct rounds
          */
         public GetRounds {
@@ -162,6 +190,9 @@ public final class FusionRequests {
         /**
          * Checks the values.
          *
+         * @param channel the channel's name
+         * @param count the most results to read
+         * @param before the round before which to read, or empty for the newest
          * @throws IllegalArgumentException unless the count is from 1 to {@link #ROUNDS_PER_COMMAND_MAX}
          */
         public GetLatest {
@@ -179,8 +210,14 @@ public final class FusionRequests {
      */
     @API(status = API.Status.INTERNAL)
     public record GetSummaries(List<ClientId> trustedOwners) implements Query<ChannelOverview> {
+        /** The most owners in one query. */
         public static final int OWNERS_MAX = 256;
 
+        /**
+         * Checks the number of owners.
+         *
+         * @param trustedOwners the keys whose channels have their own places in the answer
+         */
         public GetSummaries {
             checkArgument(
                     trustedOwners.size() <= OWNERS_MAX,
@@ -241,7 +278,11 @@ public final class FusionRequests {
             List<SensorRecord> records,
             List<Integer> excluded,
             ChannelSummary summary) {
-        /** Whether more than tau sensors are alarmed. Then tau is too small, or the intervals are too narrow. */
+        /**
+         * Whether more than tau sensors are alarmed. Then tau is too small, or the intervals are too narrow.
+         *
+         * @return true if the alarms contradict their premise
+         */
         public boolean isTauExceeded() {
             return summary.faults().alarmed() > summary.tau();
         }

@@ -28,6 +28,7 @@ public enum FusionStatus {
     SIGNED_UNDER_OTHER_RULES,
 
     // One reading, or one round to be closed, in ascending gravity.
+    /** The round takes no more readings: send values sooner, or lengthen the grace. */
     ROUND_CLOSED,
     /** The round begins over five seconds after agreed time, or is beyond {@link ChannelRules#openRoundsMax}. */
     ROUND_TOO_FAR_AHEAD,
@@ -39,6 +40,7 @@ public enum FusionStatus {
     FIRST_READING_STANDS,
 
     // Queries.
+    /** The round has no result yet. */
     ROUND_STILL_OPEN,
     /** The round's result is no longer kept, or the round was skipped: by new rules, or for lack of any reading. */
     ROUND_FORGOTTEN,
@@ -53,6 +55,7 @@ public enum FusionStatus {
     NOTHING_TO_COMPARE,
     /** The signed reading equals the one that counts in the group. */
     READINGS_AGREE,
+    /** The signature is not that of the sensor's key on this reading. */
     SIGNATURE_DOES_NOT_VERIFY,
 
     // Channels with a period.

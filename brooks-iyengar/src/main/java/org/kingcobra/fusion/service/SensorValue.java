@@ -38,6 +38,12 @@ public record SensorValue(
     /**
      * Checks the values.
      *
+     * @param sensor the sensor's name
+     * @param value the measurement, in the physical unit
+     * @param time when it was measured, or empty for the agreed time
+     * @param unit the unit that the channel must have, or empty for any
+     * @param signature the device's signature, or empty if the client signs for it
+     * @param heldSince when a held value was measured
      * @throws IllegalArgumentException if one is out of range, there is a signature without a time, or a held value is signed or
      *     precedes its measurement
      */
@@ -66,7 +72,15 @@ public record SensorValue(
                 since));
     }
 
-    /** A value that is not held. */
+    /**
+     * A value that is not held.
+     *
+     * @param unit the unit that the channel must have, or empty for any
+     * @param signature the device's signature, or empty if the client signs for it
+     * @param sensor the sensor's name
+     * @param value the measurement, in the physical unit
+     * @param time when it was measured, or empty for the agreed time
+     */
     public SensorValue(
             String sensor,
             BigDecimal value,
@@ -76,12 +90,23 @@ public record SensorValue(
         this(sensor, value, time, unit, signature, Optional.empty());
     }
 
-    /** A value for the current round. */
+    /**
+     * A value for the current round.
+     *
+     * @param sensor the sensor's name
+     * @param value the measurement, in the physical unit
+     * @return a value without a time, a unit or a signature
+     */
     public static SensorValue of(String sensor, BigDecimal value) {
         return new SensorValue(sensor, value, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** The same value at a moment, without a signature. */
+    /**
+     * The same value at a moment, without a signature.
+     *
+     * @param measured when the value was measured
+     * @return a copy with this time
+     */
     public SensorValue at(Instant measured) {
         return new SensorValue(sensor, value, Optional.of(measured), unit, Optional.empty());
     }
@@ -90,6 +115,8 @@ public record SensorValue(
      * Repeats this measurement in the round of a later moment. It is fused in each round, but is evidence for alarms only once.
      * Only the bridge of a {@linkplain ChannelRules.Sensor#bridged bridged} sensor may submit it.
      *
+     * @param later a moment in the later round
+     * @return a copy that is marked as held
      * @throws IllegalArgumentException if the value has no time, or was measured after that moment
      */
     public SensorValue heldAt(Instant later) {
@@ -101,7 +128,10 @@ public record SensorValue(
      * Signs the text {@code kingcobra-value-1 GROUP CHANNEL SENSOR MILLISECONDS VALUE UNIT}. A bridge can then withhold the
      * value, but cannot change it. The signature stays valid under new rules with the same unit.
      *
+     * @param device the sensor's own key
      * @param group {@link org.kingcobra.bft.Client#groupId()}
+     * @param config the channel's configuration
+     * @return a copy with the signature
      * @throws IllegalArgumentException if the value has no time, or is held
      */
     public SensorValue signedBy(Identity device, Digest group, FusionConfig config) {

@@ -81,7 +81,8 @@ class FleetHealthTest {
     }
 
     private static List<String> alarmed(ServiceHealth health) {
-        return health.warningsByKind().get(Kind.ALARMED_SENSOR).stream()
+        return health.warnings().stream()
+                .filter(warning -> warning.kind() == Kind.ALARMED_SENSOR)
                 .map(ServiceWarning::name)
                 .toList();
     }

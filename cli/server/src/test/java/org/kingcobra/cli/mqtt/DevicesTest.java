@@ -3,7 +3,6 @@ package org.kingcobra.cli.mqtt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Iterables;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -62,8 +61,11 @@ class DevicesTest {
 
     @Test
     void theOptionsNameAServicesChannelByItsFullName() {
-        ChannelRoutes routes = Iterables.getOnlyElement(ChannelRoutes.parse(
-                List.of("fleet/truck"), List.of("fleet/truck/b=probe"), List.of("fleet/truck=1m", "fleet/truck/b=2m")));
+        ChannelRoutes routes = ChannelRoutes.parse(
+                        List.of("fleet/truck"),
+                        List.of("fleet/truck/b=probe"),
+                        List.of("fleet/truck=1m", "fleet/truck/b=2m"))
+                .get(0);
         assertEquals("sensors/fleet/truck/a", routes.of("a").filter());
         assertEquals("probe", routes.of("b").filter());
         assertEquals(
