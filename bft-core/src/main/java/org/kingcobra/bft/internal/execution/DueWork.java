@@ -14,7 +14,7 @@ import org.kingcobra.bft.state.WorkMeter;
  *
  * <p>Agreed time jumps after an outage. If each service then caught up by itself, an escrow could expire before an earlier timer
  * of another service has released it. So this class repeats one step: find the service with the earliest
- * {@link Service#nextDueMicros}, and call its {@link Service#onTime} with that time. Of equal times, the lower mount position
+ * {@link Service#nextDueMicros}, and call its {@link Service#onTime} with that time. Of equal times, the service with the lower tag
  * comes first.
  *
  * <p>The choice depends on the services' state alone. So the order is the same however the work is divided among readings, and a
