@@ -67,11 +67,15 @@ public final class SimulatedArbiters implements SimulatedParticipants {
     private record Choices(Vote honestVote, Fault fault, Defense defense, boolean appeals, boolean continues) {
         Choices(Turn turn) {
             this(
-                    HONEST_VOTES.get(turn.below(HONEST_VOTES.size())),
-                    Fault.values()[turn.below(Fault.values().length)],
-                    Defense.values()[turn.below(Defense.values().length)],
+                    pick(turn, HONEST_VOTES),
+                    pick(turn, List.of(Fault.values())),
+                    pick(turn, List.of(Defense.values())),
                     turn.below(2) == 0,
                     turn.below(3) > 0);
+        }
+
+        private static <T> T pick(Turn turn, List<T> from) {
+            return from.get(turn.below(from.size()));
         }
     }
 
