@@ -19,8 +19,8 @@ import org.kingcobra.court.Scores.ScoreKey;
 import org.kingcobra.fusion.service.ContractScore;
 import org.kingcobra.fusion.service.SensorAccused;
 import org.kingcobra.mac.DoubleSpend;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.request.RequestService.MarketCourt;
@@ -105,7 +105,7 @@ public final class CourtService implements StandingRegistry, MarketCourt {
 
     /** The damage is the value of the whole slip, because none of it was honoured. */
     private void onDoubleSpend(DoubleSpendAttempted attempt, Invocation call) {
-        Ledger ledger = call.service(Ledger.class);
+        LedgerService ledger = call.service(LedgerService.class);
         List<Spend> promised = DoubleSpend.decode(attempt.evidence())
                 .match(proof -> proof.slip().spends(), reason -> List.<Spend>of());
         long damage = promised.stream()

@@ -38,6 +38,7 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
@@ -253,8 +254,8 @@ final class CourtFixture {
         harness.advance(Duration.ofMillis(1));
     }
 
-    Ledger ledger() {
-        return harness.service(Ledger.class);
+    LedgerService ledger() {
+        return harness.service(LedgerService.class);
     }
 
     Verdict verdict(long number) {

@@ -117,7 +117,7 @@ class OverdueWorkProperties {
             Party buyer = court.member("buyer", 1_000);
             SplittableRandom random = new SplittableRandom(seed);
             for (int id = 0; id < 5 * Kind.values().length; id++) {
-                Kind kind = Kind.values()[id % Kind.values().length];
+                Kind kind = List.of(Kind.values()).get(id % Kind.values().length);
                 buyer.client.call(new Start(id, kind, minutes(random), minutes(random)));
             }
             cases.forEach(number -> seller.client.call(new Contest(number)));

@@ -32,6 +32,7 @@ import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands;
@@ -107,7 +108,7 @@ class RefusalsTest {
         Mount ledger = Services.mount(
                 Ledger.TAG,
                 Ledger.NAME,
-                service -> new Ledger(
+                service -> new LedgerService(
                         LedgerConfiguration.defaults(key("buyer"), PRICE),
                         service.guardedBy(call -> call.require(!isFull.get(), LedgerStatus.LEDGER_FULL))));
         ServiceHarness harness = ServiceHarness.with(ledger, RequestService.mount(key("buyer")));
@@ -125,6 +126,6 @@ class RefusalsTest {
         assertRefused(MarketStatus.PAYMENT_NOT_RELEASED, seller, new ReplyToRequest(request, PRICE, GOOD));
         isFull.set(false);
         seller.call(new ReplyToRequest(request, PRICE, GOOD));
-        assertEquals(PRICE, harness.service(Ledger.class).balance(seller.id()));
+        assertEquals(PRICE, harness.service(LedgerService.class).balance(seller.id()));
     }
 }

@@ -16,9 +16,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration.Budget;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
@@ -37,7 +37,7 @@ class StrainedLedgerTest {
     private final Client mint = market.client("judge");
     private final Client buyer = market.client("ann");
     private final Client seller = market.client("sam");
-    private final Ledger ledger = market.harness.service(Ledger.class);
+    private final LedgerService ledger = market.harness.service(LedgerService.class);
 
     private RequestId trade(long price) {
         seller.call(new Join("sam"));

@@ -36,7 +36,7 @@ import org.kingcobra.court.CourtCommands.ListCases;
 import org.kingcobra.court.CourtCommands.RevealNonce;
 import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
-import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.Buy;
@@ -121,7 +121,7 @@ class TradeProperties {
     private static final class Play {
         private final PartyMarket group = new PartyMarket();
         private final TradeModel model = new TradeModel();
-        private final Ledger ledger = group.harness.service(Ledger.class);
+        private final LedgerService ledger = group.harness.service(LedgerService.class);
         private final RequestService market = group.harness.service(RequestService.class);
         private final Client ann = group.client("ann");
         private final Client bob = group.client("bob");

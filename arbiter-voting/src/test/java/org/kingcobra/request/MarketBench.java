@@ -36,6 +36,7 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 
@@ -143,8 +144,8 @@ final class MarketBench {
         return harness.service(Witness.class);
     }
 
-    Ledger ledger() {
-        return harness.service(Ledger.class);
+    LedgerService ledger() {
+        return harness.service(LedgerService.class);
     }
 
     long balance(Identity sender) {

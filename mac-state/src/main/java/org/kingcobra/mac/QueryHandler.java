@@ -11,7 +11,6 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.SpaceRoots;
-import org.kingcobra.mac.Ledger.HopPath;
 import org.kingcobra.mac.LedgerCommands.ProveTrail;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
@@ -25,6 +24,7 @@ import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopRow;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.LedgerService.HopPath;
 import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.ledger.Hop;
 

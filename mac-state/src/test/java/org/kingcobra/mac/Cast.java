@@ -44,8 +44,8 @@ final class Cast {
         return new Spend(new CoinId(coin), hop, receiver.id());
     }
 
-    Ledger ledger() {
-        return harness.service(Ledger.class);
+    LedgerService ledger() {
+        return harness.service(LedgerService.class);
     }
 
     Reply does(Identity sender, ByteString command) {

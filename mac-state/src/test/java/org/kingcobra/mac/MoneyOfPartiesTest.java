@@ -55,7 +55,7 @@ class MoneyOfPartiesTest {
 
     @AfterEach
     void theBooksBalance() {
-        assertEquals(List.of(), group.service(Ledger.class).audit());
+        assertEquals(List.of(), group.service(LedgerService.class).audit());
     }
 
     private Reply decide(Command<?> command) {
@@ -118,7 +118,7 @@ class MoneyOfPartiesTest {
         new GroupAuthority(bolt).expel("cedar", OptionalInt.empty(), /* mayLowerF= */ false);
         assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, new Money.Pay(cedar.id(), 10));
         decide(new Money.Collect(CLERK.id())).orThrow();
-        assertEquals(30, group.service(Ledger.class).balance(ClientId.AUTHORITY));
+        assertEquals(30, group.service(LedgerService.class).balance(ClientId.AUTHORITY));
     }
 
     @Test
@@ -145,6 +145,6 @@ class MoneyOfPartiesTest {
         new GroupAuthority(old).transferTo(Authority.ofParties(Map.of("acme", next.id()), 1));
         assertRefused(LedgerStatus.NOT_THE_MINT, old, mint);
         new GroupAuthority(next).proposeRequest(NamedRequest.payloadOf(mint));
-        assertEquals(20, owned.service(Ledger.class).balance(CLERK.id()));
+        assertEquals(20, owned.service(LedgerService.class).balance(CLERK.id()));
     }
 }

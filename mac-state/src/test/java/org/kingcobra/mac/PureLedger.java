@@ -66,7 +66,7 @@ final class PureLedger {
     private final LedgerConfiguration configuration;
     private final TransferRule.Factory rules;
     private final Dispatcher dispatcher;
-    final Ledger ledger;
+    final LedgerService ledger;
     private long sequence;
     private long nowMicros;
 
@@ -79,7 +79,7 @@ final class PureLedger {
         space = new StateSpace(Ledger.NAME, journal);
         this.configuration = configuration;
         this.rules = rules;
-        dispatcher = (Dispatcher) Services.define(space, service -> new Ledger(configuration, service, rules));
+        dispatcher = (Dispatcher) Services.define(space, service -> new LedgerService(configuration, service, rules));
         ledger = (Ledger) dispatcher.implementation();
         space.enter(Mount.FIRST_VERSION, space.seal());
         journal.commit();

@@ -11,8 +11,8 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.mac.Ledger.HopPath;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.LedgerService.HopPath;
 import org.kingcobra.mac.Trail.Step;
 
 /** A trail begins with the current holder and has one hop for each transfer. No hop can be edited or omitted. */

@@ -20,6 +20,7 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 
 /** The shipped ledger without a group. It decodes, checks, applies, journals, hashes and stores random transfers. */
 public final class LoneLedger {
@@ -41,7 +42,7 @@ public final class LoneLedger {
     private final Journal journal = new Journal();
     private final StateSpace space = new StateSpace(Ledger.NAME, journal);
     private final Dispatcher ledger = (Dispatcher) Services.define(
-            space, service -> new Ledger(LedgerConfiguration.defaults(MINT, Long.MAX_VALUE), service));
+            space, service -> new LedgerService(LedgerConfiguration.defaults(MINT, Long.MAX_VALUE), service));
     private final RandomTransfers source;
     private final List<Ordered> batch = new ArrayList<>();
     private final int coins;

@@ -11,6 +11,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.shop.PaidInventory.Confirm;
 import org.kingcobra.shop.PaidInventory.Reservation;
 import org.kingcobra.shop.PaidInventory.Reserve;
@@ -31,14 +32,14 @@ class PaidInventorySimTest {
                 .setUp(new Restock("tea", 12))
                 .setUpEachClient(buyer -> new Mint(10, 1, buyer)) // It needs change, and buys only three units.
                 .always((shop, group) -> {
-                    Ledger ledger = group.service(Ledger.class);
+                    LedgerService ledger = group.service(LedgerService.class);
                     assertEquals(
                             PRICE * shop.stockOf("tea").held(), ledger.supply().escrowed());
                     assertEquals(PRICE * shop.stockOf("tea").sold(), ledger.balance(SELLER));
                 })
                 .atEnd((shop, group) -> {
                     assertEquals(0, shop.stockOf("tea").held());
-                    assertEquals(List.of(), group.service(Ledger.class).audit());
+                    assertEquals(List.of(), group.service(LedgerService.class).audit());
                 });
     }
 

@@ -19,7 +19,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerService;
 
 /**
  * Runs the services on an embedded group, or in the calling thread. Time stands still until the demo moves it.
@@ -54,7 +54,7 @@ record ServiceHost(
                     micros.set(now);
                     group.syncClocks();
                 },
-                () -> group.inspect(0, Ledger.class, Ledger::audit));
+                () -> group.inspect(0, LedgerService.class, LedgerService::audit));
     }
 
     static ServiceHost inThisThread(Mount... mounts) {
@@ -64,7 +64,7 @@ record ServiceHost(
                 Optional.empty(),
                 harness::client,
                 harness::advanceTo,
-                () -> harness.service(Ledger.class).audit());
+                () -> harness.service(LedgerService.class).audit());
     }
 
     /** The agreed time at this distance from the start, in microseconds since the epoch. */

@@ -36,9 +36,9 @@ import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.court.client.Litigant;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
@@ -153,7 +153,7 @@ final class TrialMarket {
         }
 
         private long balance() {
-            return group.service(Ledger.class).balance(client.id());
+            return group.service(LedgerService.class).balance(client.id());
         }
     }
 
@@ -358,7 +358,7 @@ final class TrialMarket {
     long profit() {
         pass(Duration.ofDays(7));
         checkState(
-                group.service(Ledger.class).supply().escrowed() == 0,
+                group.service(LedgerService.class).supply().escrowed() == 0,
                 "a strategy has left a price in escrow: hear each case");
         return byName.values().stream()
                 .filter(player -> player.isAttacker)

@@ -12,6 +12,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
@@ -40,7 +41,7 @@ class RevokedTraderTest {
 
         delta.call(order(Side.BUY, 2, 2));
 
-        assertEquals(6, group.service(Ledger.class).balance(owner));
+        assertEquals(6, group.service(LedgerService.class).balance(owner));
     }
 
     private static PlaceOrder order(Side side, long price, long quantity) {

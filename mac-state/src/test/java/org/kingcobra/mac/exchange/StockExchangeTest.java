@@ -45,6 +45,7 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
@@ -103,8 +104,8 @@ class StockExchangeTest {
         return as(sender).submit(new PlaceOrder("KC", Side.SELL, price, quantity, GOOD_TILL_CANCELLED));
     }
 
-    private Ledger ledger() {
-        return replica.service(Ledger.class);
+    private LedgerService ledger() {
+        return replica.service(LedgerService.class);
     }
 
     private void askOneShareOften(int times) {

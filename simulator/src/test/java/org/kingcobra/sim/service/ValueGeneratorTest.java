@@ -110,7 +110,7 @@ class ValueGeneratorTest {
         for (String fee : List.of("0.126", "7.5")) {
             assertOccurs(parcels, parcel -> parcel.fee().equals(Optional.of(new BigDecimal(fee))));
         }
-        assertOccurs(parcels, parcel -> parcel.price().equals(new BigDecimal("999.99")));
+        assertOccurs(parcels, parcel -> parcel.price().toString().equals("999.99"));
         assertMost(parcels, parcel -> parcel.grams() >= 100 && parcel.grams() <= 750);
         assertMost(
                 parcels,

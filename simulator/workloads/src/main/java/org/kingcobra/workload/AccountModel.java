@@ -14,13 +14,13 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
@@ -60,7 +60,7 @@ final class AccountModel {
     }
 
     /** Applies the commands since the last call, and returns the first difference from their answers or from the ledger. */
-    Optional<String> differenceFrom(Ledger ledger, CoinModel coins, long hops) {
+    Optional<String> differenceFrom(LedgerService ledger, CoinModel coins, long hops) {
         differences.clear();
         while (!pending.isEmpty()) {
             Answered next = pending.remove();
@@ -82,7 +82,7 @@ final class AccountModel {
         return differences.stream().findFirst();
     }
 
-    private void apply(ClientId signer, ByteString payload, Reply reply, Ledger ledger) {
+    private void apply(ClientId signer, ByteString payload, Reply reply, LedgerService ledger) {
         NamedRequest.decode(payload, Money.Pay.class).ifPresent(pay -> pay(signer, pay, reply));
         if (reply.isDone()) {
             NamedRequest.decode(payload, Mint.class).ifPresent(mint -> {
@@ -149,7 +149,7 @@ final class AccountModel {
                         .toList());
     }
 
-    private void transfer(Ordered command, Ledger ledger) {
+    private void transfer(Ordered command, LedgerService ledger) {
         try {
             Transfer moved = LedgerCommand.parseFrom(command.payload()).getTransferBatch();
             long value = ledger.value(new CoinId(moved.getCoins(0)));

@@ -9,8 +9,8 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Supply;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.InvariantId;
@@ -50,7 +50,7 @@ final class MoneyInvariants implements Check {
     private void onExecuted(Executed event) {
         if (event.sequence() == model.sequence() && event.sequence() > checked) {
             checked = event.sequence();
-            Ledger ledger = event.executor().service(Ledger.class);
+            LedgerService ledger = event.executor().service(LedgerService.class);
             model.adopt(coin -> stateOf(coin, event));
             conservation(event, ledger.supply());
             noDoubleSpend(event, ledger);
@@ -86,7 +86,7 @@ final class MoneyInvariants implements Check {
         }
     }
 
-    private void noDoubleSpend(Executed event, Ledger ledger) {
+    private void noDoubleSpend(Executed event, LedgerService ledger) {
         for (int serial = 1; serial <= model.coins(); serial++) {
             CoinId coin = new CoinId(serial);
             Optional<ClientId> owner = ledger.owner(coin);
@@ -106,7 +106,7 @@ final class MoneyInvariants implements Check {
         for (ReplicaState standing : event.replicas()) {
             List<String> audit = standing.executor()
                     .filter(executor -> standing.hasTiles())
-                    .map(executor -> executor.service(Ledger.class).audit())
+                    .map(executor -> executor.service(LedgerService.class).audit())
                     .orElse(List.of());
             if (!audit.isEmpty()) {
                 findings.add(new Violation(

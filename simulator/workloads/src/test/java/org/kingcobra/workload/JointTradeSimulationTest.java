@@ -43,6 +43,7 @@ import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.MacTransaction;
@@ -342,7 +343,7 @@ class JointTradeSimulationTest {
         @Override
         public void on(SimEvent event) {
             if (event instanceof Executed executed && executed.sequence() == sequence) {
-                Ledger ledger = executed.executor().service(Ledger.class);
+                LedgerService ledger = executed.executor().service(LedgerService.class);
                 assertEquals(
                         holders,
                         IntStream.rangeClosed(1, holders.size())

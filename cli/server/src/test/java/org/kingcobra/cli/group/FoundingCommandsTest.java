@@ -45,8 +45,8 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.court.CourtCommands;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 
 class FoundingCommandsTest {
@@ -158,7 +158,7 @@ class FoundingCommandsTest {
                             .keySet());
             new GroupAuthority(group.client("c")).approve(proposal);
         }
-        assertEquals(100, group.service(Ledger.class).balance(friend));
+        assertEquals(100, group.service(LedgerService.class).balance(friend));
         assertTrue(group.client("a")
                 .submit(new CourtCommands.Lift(friend, "a favour"))
                 .join()

@@ -64,7 +64,8 @@ class ColdChainTest {
             expected.merge(shipment.shipper(), shipment.stage() == REFUNDED ? 0 : -price, Long::sum);
             expected.merge(carrier(shipment), shipment.stage() == PAID ? price : 0, Long::sum);
         });
-        expected.forEach((client, balance) -> assertEquals(balance, group.service(Ledger.class).balance(client)));
+        expected.forEach((client, balance) ->
+                assertEquals(balance, group.ask(new LedgerQueries.BalancesOf(List.of(client))).get(0).value()));
     }
 
     private static void stageFollowsTheEvidence(ColdChain chain, ServiceView group) {

@@ -22,6 +22,7 @@ import org.kingcobra.court.CourtRules;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
@@ -92,7 +93,7 @@ final class Commerce {
         return List.of(
                 Services.mount(Ledger.TAG, Ledger.NAME, service -> {
                     service.space().journal().storage().assumeHeap(8L * ROLLS * ROLL_BYTES);
-                    return new Ledger(money, service);
+                    return new LedgerService(money, service);
                 }),
                 RequestService.mount(ClientId.AUTHORITY),
                 Court.mount(CourtRules.defaults(ClientId.AUTHORITY, List.of(ARBITER.id()))));

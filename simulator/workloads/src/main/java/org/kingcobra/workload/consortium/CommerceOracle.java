@@ -37,10 +37,10 @@ import org.kingcobra.court.CourtCommands.TurnDue;
 import org.kingcobra.court.CourtService;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.Buy;
@@ -177,7 +177,8 @@ final class CommerceOracle {
     }
 
     private boolean mayLackRoom(ClientId buyer, int ownSales, BatchExecutor state) {
-        int escrows = state.service(Ledger.class).configuration().budget().escrows();
+        int escrows =
+                state.service(LedgerService.class).configuration().budget().escrows();
         boolean isScarce = bystander.isPresent() || 3 * (market.sales.size() + 1) > escrows / 2;
         return isScarce
                 && (!bystander.orElse(buyer).equals(buyer)
@@ -326,7 +327,7 @@ final class CommerceOracle {
     }
 
     private void compareMoney(BatchExecutor state) {
-        Ledger ledger = state.service(Ledger.class);
+        LedgerService ledger = state.service(LedgerService.class);
         CourtService court = state.service(CourtService.class);
         boolean isIdle = !hasOverdueWork(state);
         for (ClientId key : purses.parties.keySet()) {
@@ -365,7 +366,7 @@ final class CommerceOracle {
                 "the audit",
                 "the ledger",
                 List.of(),
-                venue.state().service(Ledger.class).audit());
+                venue.state().service(LedgerService.class).audit());
         for (TypeSupply supply : venue.read(new ListTypes(Optional.empty()))) {
             expect(
                     "the sellers",

@@ -58,6 +58,7 @@ import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.LedgerRoots;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Trail;
@@ -207,7 +208,7 @@ final class LedgerOracle {
                 .toList();
         unless(!hops.isEmpty(), LedgerStatus.COIN_UNKNOWN);
         Trail trail = answer.get();
-        Ledger ledger = ledger();
+        LedgerService ledger = ledger();
         step.expect("the holders", Lists.transform(hops, ModelCoins.Movement::receiver), trail.holders());
         step.expect(
                 "the hops",
@@ -219,7 +220,7 @@ final class LedgerOracle {
             step.expect(
                     "the view of a service",
                     List.of(
-                            new Ledger.HopPath(hops.size(), trail.holders()),
+                            new LedgerService.HopPath(hops.size(), trail.holders()),
                             Optional.of(trail),
                             coin.state().holder(),
                             coin.value()),
@@ -257,8 +258,8 @@ final class LedgerOracle {
                 "gives a trail that fits another coin");
     }
 
-    private Ledger ledger() {
-        return group.state().service(Ledger.class);
+    private LedgerService ledger() {
+        return group.state().service(LedgerService.class);
     }
 
     void send(Identity key, Request<?> request) {

@@ -7,6 +7,7 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.ProofOfWork;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -50,7 +51,7 @@ record LedgerSetup(LedgerConfiguration configuration, List<String> parties, long
                 Services.mount(Ledger.TAG, Ledger.NAME, service -> {
                     service.space().journal().storage().assumeHeap(heapBytes);
                     service.space().journal().storage().limitTo(storageBytes);
-                    return new Ledger(configuration, service);
+                    return new LedgerService(configuration, service);
                 }),
                 Services.mount(Cashier.TAG, "cashier", Cashier::new));
     }

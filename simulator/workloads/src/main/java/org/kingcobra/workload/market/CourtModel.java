@@ -45,7 +45,7 @@ import org.kingcobra.court.Panel.Ballot;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.court.Verdict.Outcome;
-import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
@@ -298,7 +298,7 @@ final class CourtModel {
     /** Compares a replica's court with the model. Both have seen the same batches. */
     void compare(BatchExecutor executor) {
         CourtService court = executor.service(CourtService.class);
-        long held = executor.service(Ledger.class).balance(Money.account(Court.TAG));
+        long held = executor.service(LedgerService.class).balance(Money.account(Court.TAG));
         if (held != court.liabilities()) {
             broken("the court's account holds " + held + ", and the court owes " + court.liabilities());
         }

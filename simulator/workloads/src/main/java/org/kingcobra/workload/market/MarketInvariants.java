@@ -25,9 +25,9 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.request.MarketEvents;
@@ -127,7 +127,7 @@ final class MarketInvariants implements Check {
     }
 
     private void money(Executed event) {
-        Ledger ledger = event.executor().service(Ledger.class);
+        LedgerService ledger = event.executor().service(LedgerService.class);
         for (Settled settled : known.model().takeSettled()) {
             Optional<ClientId> owner = ledger.owner(settled.coin()).or(() -> exchangedBy(settled.coin(), event));
             if (!owner.equals(Optional.of(settled.owner()))
