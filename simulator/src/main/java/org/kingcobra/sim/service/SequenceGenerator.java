@@ -9,6 +9,7 @@ import java.time.chrono.ChronoLocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ final class SequenceGenerator {
     private static final int RESTARTS = 5;
     private static final int ONE_IN_DELAYED = 8;
     private static final int SAMPLES = 300;
+    private static final int PURSUIT_TRIES = 24;
 
     /** Simulated participants act after one request in this many. In some runs they are rare, so that their deadlines pass. */
     private static final List<Integer> ONE_IN_ACTS = List.of(2, 3, 5, 10, 40);
@@ -92,6 +94,7 @@ final class SequenceGenerator {
         List<Integer> oneInActs = test.participants().stream()
                 .map(each -> random.pick(ONE_IN_ACTS))
                 .toList();
+        boolean pursues = !oneInActs.isEmpty() && length <= MIX_LENGTH_MAX && random.below(2) == 0;
         if (!oneInActs.isEmpty()) {
             run.apply(new Advance(Scalars.SECOND_MICROS)); // The court refuses a case before the first clock reading.
         }
@@ -115,6 +118,9 @@ final class SequenceGenerator {
                         .toList());
             }
             request(active);
+            if (pursues) {
+                pursue();
+            }
             if (faults.contains(FaultKind.CLIENT) && random.below(oneInDuplicates) == 0) {
                 duplicate();
             }
@@ -143,6 +149,40 @@ final class SequenceGenerator {
         }
     }
 
+    /**
+     * Continues the workflow that the last command has advanced. Sensors and arbiters typically act only
+     * after several commands of different clients, which independent requests rarely complete. So this method lets all clients
+     * try further generated requests, and goes on for as long as commands of new types succeed. Participants act after each.
+     */
+    private void pursue() {
+        if (!(Iterables.getLast(run.steps()) instanceof Send last) || !tookEffect(last)) {
+            return;
+        }
+        Set<Class<?>> done = new LinkedHashSet<>(List.of(last.request().getClass()));
+        for (int triesLeft = PURSUIT_TRIES; triesLeft > 0 && !run.hasFailed(); triesLeft--) {
+            Draw draw = random.pick(draws);
+            Object request = test.generate(draw);
+            if (!draw.isLastOfAnyRequest(request)) {
+                return; // A custom generator knows the workflow, and decides how many requests it has.
+            }
+            for (int i = 0;
+                    i < draws.size() && !(request instanceof Query<?>) && !done.contains(request.getClass());
+                    i++) {
+                if (tookEffect(send((draw.clientNumber() + i) % draws.size(), request))) {
+                    done.add(request.getClass());
+                    act(new SequenceStep.Act(random.below(test.participants().size()), random.nextLong()));
+                    triesLeft = random.below(4) == 0 ? 0 : PURSUIT_TRIES;
+                }
+            }
+        }
+    }
+
+    private boolean tookEffect(Send step) {
+        return !run.hasFailed()
+                && !(step.request() instanceof Query<?>)
+                && run.resultOf(step).reply().effective();
+    }
+
     private void act(SequenceStep.Act step) {
         run.apply(step);
         for (int left = random.pick(TURNS_IN_A_ROW) - 1; left > 0; left--) {
@@ -164,16 +204,17 @@ final class SequenceGenerator {
         }
     }
 
-    private void send(int client, Object request) {
+    private Send send(int client, Object request) {
         Send step = new Send(run.steps().size(), client, request, Map.of());
         run.apply(step);
         if (!run.hasFailed()) {
             remember(run.resultOf(step));
-            if (!(request instanceof Query<?>) && run.resultOf(step).reply().effective()) {
-                commands.computeIfAbsent(request.getClass(), type -> new ArrayList<>())
-                        .add(step);
-            }
         }
+        if (tookEffect(step)) {
+            commands.computeIfAbsent(request.getClass(), type -> new ArrayList<>())
+                    .add(step);
+        }
+        return step;
     }
 
     private void remember(SequenceRun.Result result) {
