@@ -80,7 +80,7 @@ final class PureLedger {
         this.configuration = configuration;
         this.rules = rules;
         dispatcher = (Dispatcher) Services.define(space, service -> new LedgerService(configuration, service, rules));
-        ledger = (Ledger) dispatcher.implementation();
+        ledger = (LedgerService) dispatcher.implementation();
         space.enter(Mount.FIRST_VERSION, space.seal());
         journal.commit();
     }
