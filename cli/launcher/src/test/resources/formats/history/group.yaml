@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 22304a5bd14ef226a8aad3699305002993e37fc0f7fca57014188d46fad6783d
+group: da96228f8b5e8bbe0bb4adc9d080fc61c4a26abdb4e1dd01806a5963e818c309
 replicas:
-  0: localhost:20001
+  0: localhost:22501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: af6ef1d9c65d4dfd9e651e9fc562b82e7a43aae3ce2306d36880d104de203e9d
-  authority: 23870ed9965957734535304bfb9e04b952b14d0ef1c6fea9ca51736ee548a590
+  nonce: 8d62d9f621302a9665c240498d3968537a43aae3ce2306d36880d104de203e9d
+  authority: 2ac04cd5421ad6d9d72cb944a81bec44ea62e685d1703361375a3a32ba0016dd
   keys:
-    0: 2d97bce477b683c60d13389a5a0d9983235e029171036545d8ac47eef5f82926
+    0: 4b3c1c991afbc4584e14f674bff17800010f8087cb3db3b041ff72ba9d40ed68
   parties: acme
   operators: acme
 rules:

@@ -154,10 +154,11 @@ final class HistorySample {
     }
 
     private static void trade(Path folder) {
-        for (String name : List.of("alice", "bob")) {
+        for (String name : List.of("alice", "bob", "judge")) {
             run(folder, "client --config ~/group.yaml key " + name);
             run(folder, "govern --config ~/group.yaml permit " + name);
         }
+        run(folder, "client --config ~/group.yaml --as authority enrol judge");
         String request = "";
         for (String line : TRADE.lines().toList()) {
             String answer = run(folder, "client --config ~/group.yaml --as " + line.replace("REQUEST", request));
