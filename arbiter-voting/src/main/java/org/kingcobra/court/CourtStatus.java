@@ -33,7 +33,10 @@ public enum CourtStatus {
     COURT_FULL,
     /** The request has no dispute window, or that has ended. An expired request must also have been overtaken. */
     NOT_DISPUTABLE,
-    /** No arbiter can judge the dispute, because the roll holds only its parties and suspended keys, or is empty. */
+    /**
+     * No arbiter can judge the dispute, because the roll holds only its parties and suspended keys, or is empty. For an
+     * appeal, too few arbiters remain for a larger panel.
+     */
     NOT_ENOUGH_ARBITERS,
     /** The service already has an open dispute about this record. */
     ALREADY_DISPUTED,

@@ -153,7 +153,14 @@ final class Procedure {
     }
 
     private void appeal(Appeal appeal, Invocation call) {
-        conveneAppeal(cases.takeTurn(appeal.caseNumber(), call, Phase.APPEAL), call);
+        CourtCase open = cases.takeTurn(appeal.caseNumber(), call, Phase.APPEAL);
+        call.require(hasLargerPanel(open), CourtStatus.NOT_ENOUGH_ARBITERS, CourtReason.NO_LARGER_PANEL.with());
+        conveneAppeal(open, call);
+    }
+
+    /** Arbiters can leave during the time to appeal, and a smaller or empty panel must not overturn the first one. */
+    private boolean hasLargerPanel(CourtCase open) {
+        return panels.appealSeats(open.matter()) > open.panel().seats();
     }
 
     /** Only a seller appeals on credit. Any other appellant has sent this command, and pays. */
@@ -206,11 +213,10 @@ final class Procedure {
 
     /** There is an appeal only if its panel would be larger. */
     private void count(CourtCase open, Invocation call) {
-        Panel panel = open.panel();
-        panel.ballots().stream()
+        open.panel().ballots().stream()
                 .filter(ballot -> ballot.vote().isEmpty())
                 .forEach(ballot -> court.members.missedPanel(ballot.arbiter()));
-        if (!open.isByLot() || open.panels().size() > 1 || panels.appealSeats(open.matter()) <= panel.seats()) {
+        if (!open.isByLot() || open.panels().size() > 1 || !hasLargerPanel(open)) {
             close(open, open.outcome(), call);
         } else {
             cases.begin(open, Phase.APPEAL, call);
@@ -219,7 +225,7 @@ final class Procedure {
 
     /** Five seats err too often for the test, so an outage must not cost the seller its appeal. */
     private void endTimeToAppeal(CourtCase open, Invocation call) {
-        if (open.outcome().isForClaimant() && appealsIfAbsent.contains(open.number())) {
+        if (open.outcome().isForClaimant() && appealsIfAbsent.contains(open.number()) && hasLargerPanel(open)) {
             conveneAppeal(open, call);
         } else {
             close(open, open.outcome(), call);

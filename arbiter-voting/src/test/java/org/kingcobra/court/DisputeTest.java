@@ -22,12 +22,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCase.Phase;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
@@ -178,6 +182,41 @@ class DisputeTest {
 
         court.pass(WINDOW);
         assertEquals(List.of(100L, 110L), List.of(buyer.balance(), seller.balance()));
+    }
+
+    @Test
+    void courtDoesNotAppealForAnAbsentSellerIfTooFewArbitersRemain() {
+        IntStream.range(5, 9).forEach(court::enrolHonest);
+        long number = buyer.dispute(buyer.buy(seller, POOR));
+        seller.litigant.step().join();
+        seller.stop();
+        court.run();
+        IntStream.range(0, 9).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
+
+        court.pass(RESPONSE);
+        assertEquals(Outcome.UPHELD, court.outcome(number));
+    }
+
+    record Hog() implements Command<Done> {}
+
+    /** The escrow would expire during such a case, and so refund the buyer whatever the arbiters decide. */
+    @Test
+    void buyerCannotDisputeWhileTheEndOfItsWindowWaitsInABacklog() {
+        CourtFixture busy = withRoll(5, 0, Services.mount("hog", service -> {
+            service.action(Hog.class, (hog, call) -> call.after(Duration.ofMinutes(1), hog));
+            service.timer(Hog.class, (hog, call) -> service.spend(EnvelopeWork.CLIENT_STEPS_MAX - 10_000));
+            return service;
+        }));
+        Party honest = busy.seller("seller", 100);
+        Party thief = busy.party("buyer", 100);
+        RequestId request = thief.buy(honest, GOOD);
+        IntStream.range(0, 4).forEach(i -> thief.client.call(new Hog()));
+        Duration outage = WINDOW.plus(CourtRules.maxCaseDuration(RESPONSE)).plusDays(1);
+        busy.harness.advanceTo(busy.harness.agreedTimeMicros() + CourtFixture.micros(outage));
+
+        assertRefused(CourtStatus.NOT_DISPUTABLE, thief.client, new Dispute(request));
+        busy.pass(RESPONSE);
+        assertEquals(List.of(100L, 110L), List.of(thief.balance(), honest.balance()));
     }
 
     @Test

@@ -271,6 +271,17 @@ class ServiceDisputeTest {
     }
 
     @Test
+    void verdictStandsIfTooFewArbitersRemainForItsAppeal() {
+        long number = complain(false);
+        drawPanel(number);
+        court.run();
+        dismissAll();
+        assertRefused(CourtStatus.NOT_ENOUGH_ARBITERS, carrier.client, new Appeal(number));
+        court.pass(RESPONSE);
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+    }
+
+    @Test
     void refusingHandlerUndoesNoVoteAndGetsItsVerdictLater() {
         shipper.client.call(new Freeze(true));
         long number = complain(false);
