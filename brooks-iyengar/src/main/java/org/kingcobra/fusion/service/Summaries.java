@@ -2,7 +2,6 @@ package org.kingcobra.fusion.service;
 
 import com.google.common.collect.Iterators;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -62,9 +61,8 @@ final class Summaries {
     }
 
     ChannelOverview overview(GetSummaries query) {
-        List<ClientId> trusted = new ArrayList<>(query.trustedOwners());
-        trusted.add(SERVICES);
-        service.spend((long) trusted.size() * FusionLimits.ANSWER_STEPS);
+        List<ClientId> trusted = query.trustedOwners();
+        service.spend((trusted.size() + 1L) * FusionLimits.ANSWER_STEPS);
         SortedMap<String, ChannelSummary> found = new TreeMap<>();
         for (Condition condition : Condition.values()) {
             List<Iterator<ChannelSummary>> ofOwners = trusted.stream()
@@ -73,6 +71,7 @@ final class Summaries {
                             byOwner.withPrefix(owner, condition).values().iterator()))
                     .toList();
             addPage(Iterators.mergeSorted(ofOwners, STALEST_FIRST), found);
+            addPage(summaries(byOwner.withPrefix(SERVICES, condition).values().iterator()), found);
             addPage(summaries(byUrgency.withPrefix(condition).values().iterator()), found);
         }
         return new ChannelOverview(progress.size(), List.copyOf(found.values()));

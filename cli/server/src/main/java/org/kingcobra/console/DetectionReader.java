@@ -27,7 +27,7 @@ import org.kingcobra.fusion.service.SensorRecord;
  * Finds the sensors and keys that fusion and the court have detected, in one pass.
  *
  * <p>Anybody can create channels and get free keys suspended, so the work for those is limited. No limit applies to members and
- * named keys, and the channels of services and named owners have their own places in the overview. Therefore no client can hide one of these.
+ * named keys, and the channels of services and named owners have their own places in the overview. Therefore no client can hide a named owner's channel.
  */
 final class DetectionReader {
     /** The most sensors that are read in the channels of unknown clients. */

@@ -113,6 +113,17 @@ class FleetHealthTest {
     }
 
     @Test
+    void aStrangerWhoFloodsAServiceWithAlarmsHidesNoSensorOfANamedOwner() {
+        for (int flood = 0; flood < MANY; flood++) {
+            bridge.call(new AddTruck(new CreateChannel("a" + flood, rules)));
+            alarmProbeC("fleet/a" + flood);
+        }
+        group.client("alice").call(new CreateChannel("hall", rules));
+        alarmProbeC("hall");
+        assertTrue(alarmed(health()).contains("hall/c"));
+    }
+
+    @Test
     void aFloodOfAlarmsHidesNoSensorOfAServiceOrANamedOwnerAndIsCountedAsAtLeast() {
         for (int flood = 0; flood < MANY; flood++) {
             bridge.call(new CreateChannel("a" + flood, rules));
