@@ -121,8 +121,12 @@ public final class FusionRequests {
     }
 
     /**
-     * Submits values that the client signs for, or that their sensors have signed. The answer has one status for each value,
-     * even if none counts. A repetition has no effect if the values have times.
+     * Submits values that the client signs for, or that their sensors have signed. A repetition has no effect if the values
+     * have times.
+     *
+     * <p>If all values are dropped for one reason, the command is refused with that status. Otherwise the answer has one
+     * status for each value, so check them. A value that is {@link FusionStatus#BEYOND_THE_LIMITS} is not dropped: it is
+     * recorded against its sensor, which the round lists as silent.
      */
     @API(status = API.Status.STABLE)
     public record SubmitValues(String channel, List<SensorValue> values) implements Command<List<FusionStatus>> {
@@ -206,7 +210,8 @@ public final class FusionRequests {
 
     /**
      * Reads the health of the channels that most need attention. For each {@link ChannelSummary.Condition}, these are the
-     * stalest channels overall, and the stalest ones of services and trusted owners. So strangers cannot hide the latter.
+     * stalest channels overall, of services, and of trusted owners. So strangers cannot hide those of trusted owners, even
+     * by using a service.
      */
     @API(status = API.Status.INTERNAL)
     public record GetSummaries(List<ClientId> trustedOwners) implements Query<ChannelOverview> {
@@ -235,7 +240,7 @@ public final class FusionRequests {
      */
     @API(status = API.Status.INTERNAL)
     public record ChannelOverview(int total, List<ChannelSummary> listed) {
-        /** So many channels of each condition are listed, and as many again of services and trusted owners. */
+        /** So many channels of each condition are listed, and as many again of services, and of trusted owners. */
         public static final int LISTED_PER_CONDITION = 100;
     }
 

@@ -22,11 +22,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.model.Digest;
@@ -71,6 +71,11 @@ class PeriodsTest {
 
     private List<FusionStatus> send(Identity sender, SensorValue... values) {
         return rig.client(sender).call(new SubmitValues(ROOM, List.of(values)));
+    }
+
+    private void assertRefused(FusionStatus status, Identity sender, SensorValue... values) {
+        RefusedException refusal = assertThrows(RefusedException.class, () -> send(sender, values));
+        assertTrue(refusal.is(status), refusal::toString);
     }
 
     private void sendThree() {
@@ -160,6 +165,21 @@ class PeriodsTest {
     }
 
     @Test
+    void aCallThrowsIfAllItsValuesAreDroppedForOneReason() {
+        assertRefused(FusionStatus.UNKNOWN_SENSOR, BRIDGE, value(9, "20"));
+        assertRefused(
+                ROUND_CLOSED,
+                BRIDGE,
+                value(1, "20").at(second(-6)),
+                value(2, "20").at(second(-7)));
+        assertEquals(
+                List.of(FusionStatus.UNKNOWN_SENSOR, ROUND_CLOSED),
+                send(BRIDGE, value(9, "20"), value(1, "20").at(second(-6))));
+        assertEquals(List.of(FusionStatus.BEYOND_THE_LIMITS), send(BRIDGE, value(1, "1e99")));
+        assertRefused(FIRST_READING_STANDS, BRIDGE, value(1, "20"));
+    }
+
+    @Test
     void aFaultySensorCannotCloseTheCurrentRoundByReportingAhead() {
         send(sensor(4), value(4, "20").at(second(5)));
         assertTrue(rig.submit(4, Long.MAX_VALUE, 0, 20).is(ROUND_TOO_FAR_AHEAD));
@@ -171,7 +191,8 @@ class PeriodsTest {
     void aBridgeCannotChangeASignedValue() {
         SensorValue plain = value(4, "20").at(second(0));
         SensorValue signed = plain.signedBy(sensor(4), ServiceHarness.groupId(), rig.config());
-        List<FusionStatus> forged = send(
+        assertRefused(
+                FusionStatus.SIGNATURE_DOES_NOT_VERIFY,
                 BRIDGE,
                 new SensorValue("S4", BigDecimal.TEN, signed.time(), signed.unit(), signed.signature()),
                 new SensorValue("S4", signed.value(), Optional.of(second(1)), signed.unit(), signed.signature()),
@@ -181,7 +202,6 @@ class PeriodsTest {
                         sensor(4),
                         ServiceHarness.groupId(),
                         FusionConfig.first("attic", OWNER.id(), rig.config().rules())));
-        assertEquals(Set.of(FusionStatus.SIGNATURE_DOES_NOT_VERIFY), Set.copyOf(forged));
         assertEquals(List.of(ACCEPTED), send(BRIDGE, signed));
     }
 
@@ -191,7 +211,7 @@ class PeriodsTest {
         GetReading query = new GetReading(ROOM, rig.config().digest(), sensor(4).id(), START);
         Reading reading = rig.harness.client(sensor(4)).call(query);
         assertTrue(rig.execute(BRIDGE, query).is(FusionStatus.ROUND_STILL_OPEN));
-        assertEquals(List.of(FusionStatus.NOT_THE_SENSORS_KEY), send(BRIDGE, value(4, "20")));
+        assertRefused(FusionStatus.NOT_THE_SENSORS_KEY, BRIDGE, value(4, "20"));
         SignedReading guess =
                 new SignedReading(sensor(4).id(), BRIDGE.id(), ROOM, query.rules(), reading, ByteString.EMPTY);
         assertTrue(rig.show(BRIDGE, guess).is(FusionStatus.SIGNATURE_DOES_NOT_VERIFY));
@@ -280,9 +300,10 @@ class PeriodsTest {
 
     @Test
     void aSensorCannotMarkItsOwnValueAsHeld() {
-        assertEquals(
-                List.of(FusionStatus.HOLD_NEEDS_A_BRIDGE),
-                send(sensor(4), value(4, "99").at(second(-1)).heldAt(second(0))));
+        assertRefused(
+                FusionStatus.HOLD_NEEDS_A_BRIDGE,
+                sensor(4),
+                value(4, "99").at(second(-1)).heldAt(second(0)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.kingcobra.fusion.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.Outcome;
@@ -54,15 +56,13 @@ class ValuesTest {
         rig.useConfig(owner.call(new CreateChannel(ROOM, rules)));
     }
 
-    private List<FusionStatus> send(String... values) {
-        List<FusionStatus> statuses = new ArrayList<>();
+    private void send(String... values) {
         for (int number = 1; number <= values.length; number++) {
             if (!values[number - 1].equals(LOST)) {
                 SensorValue value = SensorValue.of("S" + number, new BigDecimal(values[number - 1]));
-                statuses.addAll(rig.client(sensor(number)).call(new SubmitValues(ROOM, List.of(value))));
+                rig.client(sensor(number)).call(new SubmitValues(ROOM, List.of(value)));
             }
         }
-        return statuses;
     }
 
     private ClosedRound round(String... values) {
@@ -122,9 +122,8 @@ class ValuesTest {
         create(rules(5, 1, "0.5"));
         send("20.4");
         owner.call(new ExcludeSensor(ROOM, "S1"));
-        assertEquals(
-                FusionStatus.SENSOR_EXCLUDED,
-                send("20.4", "20", "20", "20", "35").get(0));
+        assertTrue(assertThrows(RefusedException.class, () -> send("20.4")).is(FusionStatus.SENSOR_EXCLUDED));
+        send(LOST, "20", "20", "20", "35");
         ClosedRound round = owner.call(new GetLatest(ROOM, 1, Optional.empty())).get(0);
         assertEquals(new ClosedRound.Watch(List.of(), List.of(), List.of(), List.of(0), false, false), round.watch());
         assertEquals(
@@ -147,7 +146,7 @@ class ValuesTest {
         assertEquals(0, summary().faults().alarmed());
         assertTrue(summary().isDetectionOff());
         assertEquals(Outcome.FUSED, round("20", "20.5").result().outcome());
-        assertEquals(Outcome.NO_QUORUM, round("20", "35", "35").result().outcome());
+        assertEquals(Outcome.NO_QUORUM, round("20", "35").result().outcome());
     }
 
     @Test
@@ -160,7 +159,7 @@ class ValuesTest {
         assertTrue(rig.execute(OWNER, new ExcludeSensor(ROOM, "S9")).is(FusionStatus.UNKNOWN_SENSOR));
         rig.reconfigure(rules(3, 1, "1"));
         owner.call(new SetHalfWidth(ROOM, HalfWidth.parse("2")));
-        assertEquals(List.of(0), round("20", "20", "20").watch().excluded());
+        assertEquals(List.of(0), round(LOST, "20", "20").watch().excluded());
     }
 
     @Test

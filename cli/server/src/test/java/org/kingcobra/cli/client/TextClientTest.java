@@ -162,8 +162,8 @@ class TextClientTest {
         assertDialogue("""
                 authority channel hall C 1h 1 1 alice door=bob roof@authority => OK sensors=3 tau=1
                 alice reading hall alice 2 => OK sensor=alice
-                alice reading hall alice 2 => FAILED DUPLICATE
-                alice reading hall door 2 => FAILED NOT_THE_SENSORS_KEY
+                alice reading hall alice 2 => REFUSED DUPLICATE
+                alice reading hall door 2 => REFUSED NOT_THE_SENSORS_KEY
                 bob reading hall door 1e9 => INVALID expected a decimal .*
                 bob#1 reading hall door 3.0000004 => OK sensor=door
                 bob fuse hall => REFUSED ROUND_STILL_OPEN .*
@@ -171,7 +171,7 @@ class TextClientTest {
                 bob fuse hall => OK round=.* time=.*:00:00Z outcome=FUSED lo=2 hi=3 estimate=2.5 accused=roof alarmed= silent=
                 bob fuse hall 99999999 => REFUSED ROUND_STILL_OPEN
                 bob fuse attic => REFUSED UNKNOWN_CHANNEL no channel has this name: .*
-                alice reading hall alice 0 => FAILED ROUND_CLOSED
+                alice reading hall alice 0 => REFUSED ROUND_CLOSED
                 authority channel attic C 1h 1 1 alice bob => INVALID expected a tau from 0 and below half of the 2 sensors, got 1
                 authority channel attic C 60 1 0 bob => INVALID expected a period such as .*
                 authority channel attic C 0s 1 0 bob => INVALID expected a period of at least .*
@@ -179,11 +179,11 @@ class TextClientTest {
                 authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"key":"bob","name":"b","bridged":false}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":2,"maxWidth":2},"estimator":"MEDIAN","closeRule":{"period":"1h","grace":"1m"},"firstRound":0,"halfWidth":{"absolute":1,"percent":0}}} => OK .*
                 bob#2 reading attic b 11 => FAILED BEYOND_THE_LIMITS
                 bob#2 reading attic b 11 => FAILED BEYOND_THE_LIMITS
-                bob call fusion.SubmitValues {"channel":"attic","values":[{"sensor":"b","value":5}]} => OK .*ROUND_CLOSED.*
+                bob call fusion.SubmitValues {"channel":"attic","values":[{"sensor":"b","value":5}]} => REFUSED ROUND_CLOSED
                 authority channel cellar C 1h 0.5+2% 1 a,b,c@bob => OK sensors=3 tau=1
                 bob exclude cellar c => REFUSED NOT_THE_OWNER
                 authority exclude cellar c => OK excluded=c
-                bob reading cellar c 10 => FAILED SENSOR_EXCLUDED
+                bob reading cellar c 10 => REFUSED SENSOR_EXCLUDED
                 authority half-width cellar 1+ => INVALID expected a half-width such as .*
                 authority half-width cellar 10% => OK half-width=10%
                 bob reading cellar a 10 => OK sensor=a
