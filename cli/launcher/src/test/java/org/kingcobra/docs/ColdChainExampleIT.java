@@ -53,7 +53,7 @@ class ColdChainExampleIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ColdChainTest", "RealGroupTest"})
+    @ValueSource(strings = {"ColdChainTest", "BacklogTest", "RealGroupTest"})
     void itsTestsPass(String test) throws ClassNotFoundException {
         example.assertPasses("com.example.coldchain." + test);
     }

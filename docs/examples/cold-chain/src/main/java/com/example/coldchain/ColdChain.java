@@ -27,12 +27,11 @@ public final class ColdChain {
 
     /** The evidence of a trip: the minutes that have a temperature, the highest estimate, and the probes that raised an alarm. */
     public record Log(int minutes, Optional<BigDecimal> peakCelsius, Set<String> faultyProbes) {}
-
-    public record Shipment(ClientId shipper, Book terms, EscrowId escrow, Stage stage, Log log) {
-        Shipment with(Stage next) { return new Shipment(shipper, terms, escrow, next, log); }
-        Shipment with(Log next) { return new Shipment(shipper, terms, escrow, stage, next); }
+    public record Shipment(ClientId shipper, Book terms, EscrowId escrow, Stage stage, Instant deadline, Log log) {
+        Shipment with(Stage next) { return new Shipment(shipper, terms, escrow, next, deadline, log); }
+        Shipment with(Log next) { return new Shipment(shipper, terms, escrow, stage, deadline, next); }
+        Shipment until(Instant next) { return new Shipment(shipper, terms, escrow, stage, next, log); }
     }
-
     record DeliveryDue(long shipment) {}
     record ClaimWindowEnds(long shipment) {}
 
@@ -78,8 +77,8 @@ public final class ColdChain {
         Duration longest = trip.plus(CLAIM_WINDOW).plus(claims.maxDuration(call)); // The escrow must outlast every verdict.
         EscrowId escrow = call.call(new Money.Hold(terms.carrier(), terms.price(), longest)).escrow();
         long id = call.nextId();
-        shipments.put(id, new Shipment(call.client(), terms, escrow, Stage.BOOKED, new Log(0, Optional.empty(), Set.of())));
-        call.at(call.now().plus(trip), new DeliveryDue(id));
+        shipments.put(id, new Shipment(call.client(), terms, escrow, Stage.BOOKED, call.now().plus(trip), new Log(0, Optional.empty(), Set.of())));
+        call.at(get(id).deadline(), new DeliveryDue(id));
         change(id, Stage.BOOKED, call);
         return id;
     }
@@ -95,7 +94,8 @@ public final class ColdChain {
     private Shipment deliver(long id, Invocation call) {
         require(id, get(id).terms().carrier(), Stage.IN_TRANSIT, call);
         call.call(new DeleteChannel(Long.toString(id)));
-        call.at(call.now().plus(CLAIM_WINDOW), new ClaimWindowEnds(id));
+        shipments.put(id, get(id).until(call.now().plus(CLAIM_WINDOW)));
+        call.at(get(id).deadline(), new ClaimWindowEnds(id));
         return change(id, Stage.DELIVERED, call);
     }
 
@@ -121,10 +121,9 @@ public final class ColdChain {
 
     private void noteFaultyProbes(AlarmRaised alarm) {
         long id = Long.parseLong(alarm.channel());
-        Shipment shipment = get(id);
-        Set<String> faulty = new TreeSet<>(shipment.log().faultyProbes());
+        Set<String> faulty = new TreeSet<>(get(id).log().faultyProbes());
         faulty.addAll(alarm.sensors());
-        shipments.put(id, shipment.with(new Log(shipment.log().minutes(), shipment.log().peakCelsius(), faulty)));
+        shipments.put(id, get(id).with(new Log(get(id).log().minutes(), get(id).log().peakCelsius(), faulty)));
     }
 
     private void settle(long id, Stage outcome, Invocation call) {
@@ -139,6 +138,7 @@ public final class ColdChain {
     private void require(long id, ClientId actor, Stage stage, Invocation call) {
         call.require(call.client().equals(actor), Refusal.NOT_YOUR_SHIPMENT);
         call.require(get(id).stage() == stage, Refusal.WRONG_STAGE, "the shipment is " + get(id).stage());
+        call.require(call.now().isBefore(get(id).deadline()), Refusal.WRONG_STAGE, "the deadline has passed"); // Its timer may be late.
     }
 
     private Shipment get(long id) { return shipments.require(id, Refusal.UNKNOWN_SHIPMENT); }
