@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Comparators;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -36,13 +37,18 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
+import org.kingcobra.fusion.service.SensorValue;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketEvents.RequestClosed;
 import org.kingcobra.request.ServiceRequest.RequestState;
 
-/** Overdue work of the ledger, the market, the court, two typed services and a low-level service runs in one order. */
+/** Overdue work of the ledger, the market, the court, fusion, two typed services and a low-level service runs in one order. */
 class OverdueWorkProperties {
     private static final Duration OUTAGE = Duration.ofDays(3).plusSeconds(30);
     private static final String PERIODIC = "periodic";
@@ -55,7 +61,8 @@ class OverdueWorkProperties {
         PERIODIC,
         ESCROW,
         LEASE,
-        DISPUTE
+        DISPUTE,
+        ROUND
     }
 
     enum Reason {
@@ -94,7 +101,8 @@ class OverdueWorkProperties {
         assertEquals(calm.withoutSkippedRuns(), late.withoutSkippedRuns());
         assertTrue(Comparators.isInOrder(late.runs, Comparator.comparing(Run::time)), late.runs::toString);
         assertEquals(calm.seller.balance(), late.seller.balance());
-        for (String name : List.of("link", "echo", "daily", "refund", "lease", "verdict", "trade", "expiry", "alarm")) {
+        for (String name :
+                List.of("link", "echo", "daily", "refund", "lease", "verdict", "trade", "expiry", "alarm", "round")) {
             assertTrue(late.runs.stream().anyMatch(run -> run.name().startsWith(name)), name);
         }
     }
@@ -175,6 +183,7 @@ class OverdueWorkProperties {
                 switch (start.kind()) {
                     case LEASE -> leases.open(start.id(), "", call, Reason.FULL, Reason.FULL);
                     case DISPUTE -> cases.add(claims.open(call, start.id(), seller.key, "Was it late?", "It was."));
+                    case ROUND -> openRound(start, call);
                     case DAILY ->
                         call.every(
                                 zone.daily(LocalTime.MIDNIGHT.plus(start.first())),
@@ -182,6 +191,7 @@ class OverdueWorkProperties {
                     default -> setTimer(start, call);
                 }
             });
+            service.on(ClosedRound.class, (round, call) -> note("round " + round.channel(), call));
             service.temporaryRefusals(Reason.NOT_YET);
             service.timer(Job.class, (job, call) -> {
                 note(job.name(), call);
@@ -200,6 +210,16 @@ class OverdueWorkProperties {
                 call.call(new Money.Release(settle.escrow()));
             });
             return service;
+        }
+
+        /** One of the two sensors stays silent, so the round waits for its deadline. */
+        private void openRound(Start start, Invocation call) {
+            String name = Long.toString(start.id());
+            List<ChannelRules.Sensor> sensors = ChannelRules.Sensor.numbered(List.of(call.client(), seller.key));
+            call.call(new CreateChannel(
+                    name,
+                    ChannelRules.periodic(new ChannelRules.Unit("Cel", 0), start.first(), BigDecimal.ONE, 0, sensors)));
+            call.call(new SubmitValues(name, List.of(SensorValue.of("sensor-1", BigDecimal.TEN))));
         }
 
         private void setTimer(Start start, Invocation call) {
