@@ -214,9 +214,11 @@ public final class ConsoleTown {
         Instant now = Instant.ofEpochMilli(nowMillis.getAsLong());
         for (String sensor : SENSORS) {
             BigDecimal read = BigDecimal.valueOf(value + (sensor.equals("window") ? error : 0), 2);
-            client(sensor)
-                    .call(new SubmitValues(
-                            channel, List.of(SensorValue.of(sensor, read).at(now))));
+            // On a real clock, the round may already have this sensor's value, or be closed.
+            var unusedAnswer = client(sensor)
+                    .submit(new SubmitValues(
+                            channel, List.of(SensorValue.of(sensor, read).at(now))))
+                    .join();
         }
     }
 

@@ -1,5 +1,7 @@
 package org.kingcobra.cli.mqtt;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 import com.hivemq.client.mqtt.mqtt3.message.publish.Mqtt3Publish;
 import java.math.BigDecimal;
@@ -9,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.service.ChannelRules;
@@ -16,6 +19,7 @@ import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.SensorValue;
 
 /** The channel "hall" and its intake in virtual time, with rounds of ten minutes. */
@@ -70,7 +74,8 @@ final class BridgeRig {
         List<SensorValue> values = intake.take();
         if (!values.isEmpty()) {
             reach(second);
-            bridge.call(new SubmitValues("hall", values));
+            Answer<?> answer = bridge.submit(new SubmitValues("hall", values)).join();
+            assertTrue(answer.isDone() || answer.is(FusionStatus.ROUND_CLOSED), answer::toString);
         }
     }
 
