@@ -284,10 +284,9 @@ class PeriodsTest {
                             .mapToObj(number -> value(number, number > 513 ? "99" : "20"))
                             .toArray(SensorValue[]::new));
         }
-        for (int open = 6; open > 0; open--) {
-            assertEquals(rounds - open, times().size());
-            rig.harness.advanceTo((START + 999 - open) * 1_000_000);
-        }
+        assertEquals(rounds - 6, times().size());
+        pass(999);
+        assertEquals(rounds, times().size());
         assertEquals(511, rig.accused.size());
         assertEquals(
                 rounds - 1,
