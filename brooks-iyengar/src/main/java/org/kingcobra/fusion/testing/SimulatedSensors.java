@@ -32,7 +32,7 @@ import org.kingcobra.fusion.service.SensorValue;
  * <p>In each turn, this class chooses a true value, and sends a reading for every sensor of the existing channels. An
  * honest sensor is within its half-width of that value. The last sensors of each channel are faulty: they report a value
  * that is far too high, far too low or slightly wrong, or they stay silent. Some turns repeat over several rounds, so
- * that alarms occur.
+ * that alarms occur. In one turn of ten, the messages of the honest sensors are lost, so that some rounds have no value.
  *
  * <p>A sensor reports only if the simulator has its key. It has those of the simulated clients, of the operator, and
  * the {@link #keys} of this class. The default generator also puts these keys into lists of keys.
@@ -49,6 +49,9 @@ public final class SimulatedSensors implements SimulatedParticipants {
 
     private static final int STEPS = 1_000;
 
+    /** The honest sensors fail together. Otherwise a later turn could complete the round with another true value. */
+    private static final int ONE_IN_OUTAGES = 10;
+
     /** The errors of a faulty sensor, in half-widths. The smallest one overlaps the honest readings. */
     private static final List<Integer> ERRORS = List.of(20, -20, 20, -20, 3, 1);
 
@@ -57,8 +60,10 @@ public final class SimulatedSensors implements SimulatedParticipants {
      *
      * @param halfWidthsOff moves the true value, so that a bound of the fused interval can equal a round number
      * @param error in half-widths; empty if the faulty sensors are silent
+     * @param isOutage whether the honest sensors are silent
      */
-    private record Choices(BigDecimal value, int halfWidthsOff, boolean hasNoise, OptionalInt error) {}
+    private record Choices(
+            BigDecimal value, int halfWidthsOff, boolean hasNoise, OptionalInt error, boolean isOutage) {}
 
     private final BigDecimal lowest;
     private final BigDecimal highest;
@@ -166,7 +171,8 @@ public final class SimulatedSensors implements SimulatedParticipants {
                 isRound ? any.setScale(0, RoundingMode.HALF_UP) : any,
                 turn.below(3) - 1,
                 !isRound,
-                error < ERRORS.size() ? OptionalInt.of(ERRORS.get(error)) : OptionalInt.empty());
+                error < ERRORS.size() ? OptionalInt.of(ERRORS.get(error)) : OptionalInt.empty(),
+                turn.below(ONE_IN_OUTAGES) == 0);
     }
 
     private void report(Turn turn, FusionConfig config, long round, Choices choices) {
@@ -182,7 +188,9 @@ public final class SimulatedSensors implements SimulatedParticipants {
                 .setScale(unit.scale(), RoundingMode.HALF_EVEN);
         BigDecimal half = halfWidth(rules, truth);
         int honest = rules.sensors().size() - faulty.orElse(rules.tau());
-        for (int index = 0; index < rules.sensors().size(); index++) {
+        for (int index = choices.isOutage() ? Math.max(0, honest) : 0;
+                index < rules.sensors().size();
+                index++) {
             if (index < honest) {
                 // A quarter of the half-width is safe even where the half-width depends on the reading.
                 BigDecimal noise = half.multiply(BigDecimal.valueOf(choices.hasNoise() ? 25L * (index % 3 - 1) : 0, 2));
