@@ -5,10 +5,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.base.Splitter;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -34,12 +34,12 @@ final class EventHistory {
         }
     }
 
-    private final Set<String> declared;
+    private final SetMultimap<String, String> declared;
     private final ListMultimap<String, Event> byName = LinkedListMultimap.create();
     private final NavigableMap<Long, Integer> sizeAfterBatch = new TreeMap<>();
 
-    /** @param declared the names of the events that any service may publish */
-    EventHistory(Set<String> declared) {
+    /** @param declared as {@link RecordText#eventLayouts} */
+    EventHistory(SetMultimap<String, String> declared) {
         this.declared = declared;
         sizeAfterBatch.put(0L, 0);
     }
@@ -61,10 +61,14 @@ final class EventHistory {
     <E> List<E> first(int count, Class<E> type) {
         String name = RecordCodec.of(type).name();
         checkArgument(
-                declared.contains(name),
+                declared.containsKey(name),
                 "no service of this test publishes %s: expected one of %s",
                 type.getSimpleName(),
-                declared);
+                declared.keySet());
+        checkArgument(
+                declared.get(name).size() == 1,
+                "several event classes have the name %s, so their events cannot be told apart: rename one",
+                name);
         return byName.get(name).stream()
                 .takeWhile(event -> event.position < count)
                 .map(event -> event.as(type))

@@ -3,6 +3,8 @@ package org.kingcobra.sim.service;
 import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.TreeMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
@@ -11,9 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,7 +52,7 @@ final class RecordText implements OperationText {
     /** An event need not be declared, but it often has the type of a timer, an answer or a value. */
     private final Map<String, RecordCodec<?>> types = new TreeMap<>();
 
-    private final Set<String> eventNames = new TreeSet<>();
+    private final SetMultimap<String, String> eventLayouts = TreeMultimap.create();
     private final Map<String, String> clientNames = new TreeMap<>();
 
     RecordText(List<Mount> mounts, Map<String, Identity> participants) {
@@ -78,12 +78,13 @@ final class RecordText implements OperationText {
         if (event.shape() instanceof Shape.Union union) {
             union.cases().forEach(each -> addEvents(RecordCodec.of(each.type())));
         } else {
-            eventNames.add(event.name());
+            eventLayouts.put(event.name(), event.layout(event.newestVersion()));
         }
     }
 
-    Set<String> eventNames() {
-        return eventNames;
+    /** The layouts of the declared events, by the name under which they are published. */
+    SetMultimap<String, String> eventLayouts() {
+        return eventLayouts;
     }
 
     List<RecordCodec<?>> requestsOf(Mount mount) {

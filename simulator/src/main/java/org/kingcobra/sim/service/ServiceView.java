@@ -56,7 +56,7 @@ public interface ServiceView {
      * @param <E> the type of the events
      * @param type the class of an event; for a sealed interface, one of its records
      * @return the events of all subjects, oldest first, as a client that may read them all would receive them
-     * @throws IllegalArgumentException if no mounted service declares such an event
+     * @throws IllegalArgumentException if no mounted service declares such an event, or different events have its name
      */
     <E> List<E> events(Class<E> type);
 

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,11 +37,14 @@ final class Transcript {
     private record Sent(Requester caller, RequestedOperation operation) {}
 
     private final RecordText text;
+    private final String tested;
     private final List<Step> steps = new ArrayList<>();
     private final Map<OperationId, Sent> operations = new TreeMap<>();
 
-    Transcript(RecordText text) {
+    /** @param tested the name of the service under test, whose entries come first because a report shows only a few */
+    Transcript(RecordText text, String tested) {
         this.text = text;
+        this.tested = tested;
     }
 
     void add(long sequence, OperationId id, Requester caller, RequestedOperation operation, Reply reply) {
@@ -85,9 +89,10 @@ final class Transcript {
 
     private Set<String> entries(BatchExecutor executor) {
         Set<String> entries = new LinkedHashSet<>();
-        executor.activeServices()
-                .forEach((name, service) ->
-                        Services.entries(service).forEach(entry -> entries.add(text.entry(name, entry))));
+        executor.activeServices().entrySet().stream()
+                .sorted(Comparator.comparing(service -> !service.getKey().equals(tested)))
+                .forEachOrdered(service -> Services.entries(service.getValue())
+                        .forEach(entry -> entries.add(text.entry(service.getKey(), entry))));
         return entries;
     }
 

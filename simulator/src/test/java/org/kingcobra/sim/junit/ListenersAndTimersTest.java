@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
@@ -15,6 +16,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.SimulatedParticipants;
@@ -46,6 +48,22 @@ class ListenersAndTimersTest {
         Bell(Definition service) {
             service.event(Rang.class);
             service.action(Ring.class, (ring, call) -> call.publish(new Rang(ring.times())));
+        }
+    }
+
+    /** Its name sorts before that of the door, and one of its events has the name of the bell's. */
+    static final class Clock {
+        record Rang(String hour) {}
+
+        record Wind() implements Command<Done> {}
+
+        Clock(Definition service) {
+            ServiceMap<Integer, Boolean> hours = service.map("hours", Integer.class, Boolean.class);
+            service.event(Rang.class);
+            service.action(Wind.class, (wind, call) -> {
+                IntStream.range(0, 12).forEach(hour -> hours.put(hour, true));
+                call.publish(new Rang("noon"));
+            });
         }
     }
 
@@ -145,6 +163,22 @@ class ListenersAndTimersTest {
         door.setUp(new Open()).atEnd(service -> assertEquals(1, 2));
 
         assertFails(SEQUENCES, "fires Close[], Sweep[]; service door refused the timer Close", "JAMMED");
+    }
+
+    @Test
+    void aFailureShowsTheStateOfTheTestedServiceFirst() {
+        door.with(Services.mount(Clock::new)).setUp(new Clock.Wind()).with(new Visitors());
+        door.always(service -> assertEquals(0, service.rings.get()));
+
+        assertFails(SEQUENCES, "state:\n    door rings");
+    }
+
+    @Test
+    void aCheckCannotAskForAnEventWhoseNameIsAmbiguous() {
+        door.with(Services.mount(Bell::new), Services.mount(Clock::new)).setUp(new Clock.Wind());
+        door.always((service, group) -> assertEquals(List.of(), group.events(Rang.class)));
+
+        assertFails(SEQUENCES, "several event classes have the name Rang");
     }
 
     @Test
