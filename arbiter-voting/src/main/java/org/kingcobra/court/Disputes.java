@@ -139,7 +139,8 @@ public final class Disputes<K> {
      * @return the number of the case, which the parties need for their steps
      * @throws RefusedException with {@link CourtStatus#ALREADY_DISPUTED}, {@link CourtStatus#NOT_ENOUGH_ARBITERS},
      *     {@link CourtStatus#ACCUSES_ITSELF}, {@link CourtStatus#CLAIM_MALFORMED} or {@link CourtStatus#COURT_FULL}, or
-     *     with the ledger's refusal of the fee
+     *     with the ledger's refusal of the fee. Before the first clock reading, as in a new {@code ServiceHarness}, the
+     *     refusal is {@link CourtStatus#AGREED_TIME_UNKNOWN}
      */
     public long open(Invocation call, K key, ClientId accused, String question, ByteString evidence) {
         caseOf(key).ifPresent(number -> {
