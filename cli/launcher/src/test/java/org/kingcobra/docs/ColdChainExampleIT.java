@@ -1,6 +1,7 @@
 package org.kingcobra.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -8,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.properties.HasAnnotations;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cold-chain example works as its tutorial says, and needs only the stable API. */
@@ -50,6 +53,44 @@ class ColdChainExampleIT {
                 "com.example.coldchain.Replay", EXAMPLE.resolve("readings.csv").toString(), "8");
 
         assertTrue(Files.readString(TUTORIAL).contains("```text\n" + printed + "```"), printed);
+    }
+
+    /** In the arguments, a semicolon separates lines. A time of day gets a date. */
+    private String replay(Path folder, String lines) throws IOException, ReflectiveOperationException {
+        String text = lines.replace(';', '\n').replaceAll("(?m)^(?=\\d\\d:)", "2030-03-01 ");
+        Path file = Files.writeString(folder.resolve("readings.csv"), text);
+        return example.run("com.example.coldchain.Replay", file.toString(), "8");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "time,a,b,c;08:01:00,4,4,4;08:00:00,20,20,20 | line 3: expected a later minute",
+                "time,a,b,c;08:00:00,4,4,4;08:00:30,20,20,20 | line 3: expected a later minute",
+                "time,a,b,c;08:00:00,NaN,4,4 | line 2: expected a time",
+                "time,a,b,c;08:00:00,4,4 | line 2: expected 4 cells",
+                "time,a,b;08:00:00,4,4 | line 1: expected a header",
+                "08:00:00,20,20,20;08:01:00,4,4,4 | line 1: expected a header"
+            })
+    void theReplayNamesTheLineOfAMistake(String lines, String message, @TempDir Path folder) {
+        Throwable thrown = assertThrows(InvocationTargetException.class, () -> replay(folder, lines));
+
+        assertTrue(String.valueOf(thrown.getCause()).contains(message), String.valueOf(thrown.getCause()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "time,a,b,c;08:00:00,4,4,4;08:01:00,20,20,;; | peak 20.00 C, faulty probes [], refunded",
+                "time,a,b,c;08:00:00,,, | 0 minutes, peak unknown"
+            })
+    void theReplayReportsADayWithLostMessagesTruthfully(String lines, String expected, @TempDir Path folder)
+            throws IOException, ReflectiveOperationException {
+        String printed = replay(folder, lines);
+
+        assertTrue(printed.contains(expected), printed);
     }
 
     @ParameterizedTest

@@ -47,16 +47,45 @@ public final class Replay {
             System.exit(2);
         }
         List<String> lines = Files.readAllLines(Path.of(arguments[0]));
-        Map<LocalDate, List<Minute>> days = lines.stream().skip(1).map(Replay::parse).collect(Collectors.groupingBy(
+        int columns = lines.isEmpty() ? 0 : lines.get(0).split(",", -1).length;
+        expect(columns >= 4 && columns <= 10 && !lines.get(0).matches("\\W?\\d.*"), 0, "a header for a time and 3 to 9 probes");
+        Map<LocalDate, List<Minute>> days = read(lines, columns).stream().collect(Collectors.groupingBy(
                 minute -> LocalDate.ofInstant(minute.time(), ZoneOffset.UTC), TreeMap::new, Collectors.toList()));
-        new Replay(lines.get(0).split(",").length - 1, Integer.parseInt(arguments[1])).ship(days);
+        new Replay(columns - 1, Integer.parseInt(arguments[1])).ship(days);
     }
 
-    private static Minute parse(String line) {
-        List<String> cells = List.of(line.split(",", -1));
-        return new Minute(
-                LocalDateTime.parse(cells.get(0).replace(' ', 'T')).toInstant(ZoneOffset.UTC),
-                cells.stream().skip(1).map(cell -> Optional.of(cell).filter(text -> !text.isBlank()).map(BigDecimal::new)).toList());
+    /** A round takes one value from each probe, so a repeated or an earlier minute would be lost. */
+    private static List<Minute> read(List<String> lines, int columns) {
+        List<Minute> minutes = new ArrayList<>();
+        Instant previous = Instant.EPOCH;
+        for (int i = 1; i < lines.size(); i++) {
+            if (!lines.get(i).isBlank()) {
+                List<String> cells = Stream.of(lines.get(i).split(",", -1)).map(String::strip).toList();
+                expect(cells.size() == columns, i, columns + " cells, as in the header");
+                Optional<Minute> minute = parse(cells);
+                expect(minute.isPresent(), i, "a time such as 2030-03-01 08:00:00, and then numbers or empty cells");
+                expect(minute.get().time().isAfter(previous), i, "a later minute than " + previous);
+                previous = minute.get().time();
+                minutes.add(minute.get());
+            }
+        }
+        return minutes;
+    }
+
+    private static Optional<Minute> parse(List<String> cells) {
+        try {
+            return Optional.of(new Minute(
+                    LocalDateTime.parse(cells.get(0).replace(' ', 'T')).withSecond(0).withNano(0).toInstant(ZoneOffset.UTC),
+                    cells.stream().skip(1).map(cell -> Optional.of(cell).filter(text -> !text.isEmpty()).map(BigDecimal::new)).toList()));
+        } catch (DateTimeException | NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static void expect(boolean condition, int lineIndex, String expected) {
+        if (!condition) {
+            throw new IllegalArgumentException("line " + (lineIndex + 1) + ": expected " + expected);
+        }
     }
 
     private void ship(Map<LocalDate, List<Minute>> days) {
@@ -77,12 +106,14 @@ public final class Replay {
             group.advanceTo(minute.time());
             measure(id, minute);
         }
+        group.advance(Duration.ofSeconds(65)); // If a probe has lost its last message, that round closes only now.
         Answer<Shipment> delivery = group.client(carrier).submit(new Deliver(id)).join();
         Log log = group.client(shipper).call(new Track(id)).log();
         BigDecimal peak = log.peakCelsius().orElse(BigDecimal.valueOf(limitCelsius));
         String outcome = !delivery.isDone() ? "refunded: the probes show that it was too warm"
                 : peak.compareTo(BigDecimal.valueOf(limitCelsius)) < 0 ? "delivered" : dispute(id, peak);
-        return String.format(Locale.ROOT, "%4d minutes, peak %5.2f C, faulty probes %s, %s", log.minutes(), peak, log.faultyProbes(), outcome);
+        String shown = log.peakCelsius().map(celsius -> String.format(Locale.ROOT, "%5.2f C", celsius)).orElse("unknown");
+        return String.format(Locale.ROOT, "%4d minutes, peak %s, faulty probes %s, %s", log.minutes(), shown, log.faultyProbes(), outcome);
     }
 
     /** The probes go on sending after a refund has deleted the channel. The group refuses those readings. */
@@ -107,7 +138,7 @@ public final class Replay {
             new Litigant(group.client(carrier), carrier).step().join();
             new Litigant(group.client(shipper), shipper).step().join();
             arbiters.forEach(key -> new Arbiter(group.client(key), key, key == arbiters.get(0) ? bribed : honest).step().join());
-            group.advance(Duration.ofSeconds(10));
+            group.advance(Duration.ofSeconds(1)); // The next load may start within a minute.
         }
         Verdict verdict = group.client(shipper).call(new CourtCommands.LookUpVerdict(number));
         return verdict.isForClaimant() ? "refunded: the arbiters uphold a claim" : "paid: the arbiters reject a claim";
