@@ -24,7 +24,7 @@ class CourtWorkloadTest {
     void eightMembersReachVerdictsForBothSidesAnAppealAnAlarmAndAProof() {
         ActivityCounts tally = new ActivityCounts();
         for (int seed = 0; seed < SEEDS_MAX && !hasReachedAll(tally); seed++) {
-            String text = "v2:4:" + seed + ":court:4.128.64.1048576.1024.1000000.250000.1000000:8.150.8.6000"
+            String text = "v2:4:" + seed + ":court:4.128.64.1048576.1024.1000000.250000.1000000:8.450.8.6000"
                     + ":0:within.clock20000:none";
             SimReport report = Simulation.run(Scenario.parse(text), new CourtWorkload(Size.DEFAULT, tally));
             assertEquals(List.of(), report.violations(), text);
