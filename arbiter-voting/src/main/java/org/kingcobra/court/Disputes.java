@@ -58,7 +58,7 @@ public final class Disputes<K> {
     @FunctionalInterface
     public interface Handler<K> {
         /**
-         * Runs once for each dispute, whatever its outcome, when the agreed time next advances after the verdict. If it
+         * Runs once for each dispute, with any outcome, when the agreed time next advances after the verdict. If it
          * refuses or throws, its changes are rolled back, the failure is logged, and it runs again later.
          *
          * @param key the key that was passed to {@link Disputes#open}

@@ -41,7 +41,7 @@ public record Proposal(long number, long configuration, ByteString encoded, List
         return approvals.stream().map(Approval::key).toList();
     }
 
-    /** The parties that {@linkplain AuthorityCommands.Command#needsApprovalOf must still approve}, whatever the threshold is. */
+    /** The parties that {@linkplain AuthorityCommands.Command#needsApprovalOf must still approve}, regardless of the threshold. */
     public List<String> missingParties(Authority authority) {
         AuthorityCommands.Command command = command();
         return authority.parties().entrySet().stream()

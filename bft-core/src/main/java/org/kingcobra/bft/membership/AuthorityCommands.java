@@ -95,7 +95,7 @@ public final class AuthorityCommands {
         }
 
         /**
-         * Whether the command needs the approval of this party, whatever the threshold is. Only a party itself knows that a new key or
+         * Whether the command needs the approval of this party, regardless of the threshold. Only a party itself knows that a new key or
          * replica is its own. The exception is a command that {@linkplain #replacingLostKeyOf replaces its lost key}.
          *
          * @param key the party's present key

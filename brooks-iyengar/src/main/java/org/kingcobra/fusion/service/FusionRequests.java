@@ -210,7 +210,7 @@ public final class FusionRequests {
 
     /**
      * Reads the health of the channels that most need attention. For each {@link ChannelSummary.Condition}, these are the
-     * stalest channels overall, of services, and of trusted owners. So strangers cannot hide those of trusted owners, even
+     * stalest channels overall, of services, and of trusted owners. So other clients cannot hide those of trusted owners, even
      * by using a service.
      */
     @API(status = API.Status.INTERNAL)
@@ -240,7 +240,7 @@ public final class FusionRequests {
      */
     @API(status = API.Status.INTERNAL)
     public record ChannelOverview(int total, List<ChannelSummary> listed) {
-        /** So many channels of each condition are listed, and as many again of services, and of trusted owners. */
+        /** The most channels that are listed for each condition. Services and trusted owners each have as many places again. */
         public static final int LISTED_PER_CONDITION = 100;
     }
 

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,8 +22,12 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
@@ -45,7 +50,7 @@ class OwnershipTest {
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
     private static final String TRUCK = "fleet/truck";
 
-    /** What the next command of either service does. */
+    /** The behavior of the next command of either service. */
     private Consumer<Invocation> handler = call -> {};
 
     private Consumer<Invocation> onRound = call -> {};
@@ -142,6 +147,13 @@ class OwnershipTest {
         assertEquals(config, carrier.call(new GetChannel(TRUCK)));
         inFleet(new DeleteChannel("truck"));
         assertThrows(IllegalArgumentException.class, () -> new CreateChannel(TRUCK, rules));
+    }
+
+    @Test
+    void theAuthorityCannotSweepAChannelFromUnderItsService() {
+        Service fusion = FusionService.MOUNT.factory().apply(new StateSpace("fusion", new Journal()));
+
+        assertEquals(Set.of(), ((Dispatcher) fusion).sweepableMaps());
     }
 
     @Test

@@ -318,7 +318,7 @@ final class ServiceBugs {
                                 "Deposit deposit = take(open, party);",
                                 "Deposit deposit = deposits.getOrDefault(new Payer(open.number(), party), Deposit.NONE);")),
                 bug(
-                        "verdict-handler-acts-for-a-stranger",
+                        "verdict-handler-acts-for-another-client",
                         "a service gets its verdict as the client that took the last step, and could spend its coins",
                         new Edit(COURT + "ServiceDisputes", ".as(open.matter().claimant())", "")),
                 bug(

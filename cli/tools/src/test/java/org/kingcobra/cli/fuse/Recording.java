@@ -44,7 +44,7 @@ final class Recording {
         double at(int round, int sensor);
     }
 
-    /** What a channel reported: the rounds without a value, and the alarms of each sensor. */
+    /** The reports of a channel: the rounds without a value, and the alarms of each sensor. */
     record Replay(long roundsWithoutValue, List<Long> alarms) {
         List<Integer> alarmed() {
             return IntStream.range(0, alarms.size())
