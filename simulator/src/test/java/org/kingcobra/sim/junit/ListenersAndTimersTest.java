@@ -24,6 +24,7 @@ import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.service.ServiceSim;
 
 /** A test reaches a service's listeners through simulated participants, and reports the handlers that it did not reach. */
+@SuppressWarnings("SameNameButDifferent") // Two services have events of the same name on purpose.
 class ListenersAndTimersTest {
     private static final Settings SEQUENCES = new Settings(5, 0, "", "");
     private static final Settings SCHEDULES = new Settings(0, 2, "", "");
