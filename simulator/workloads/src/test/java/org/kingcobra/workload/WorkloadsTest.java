@@ -124,8 +124,9 @@ class WorkloadsTest {
                 + ":1.100.4.170731+instances3:7000000:";
         String network = ".clock4800000.@rtt=300:links,0-ever,0,300,10000,100000,1000";
         Scenario slow = Scenario.parse(market + "within" + network);
+        // At this moment both correct replicas have all answered batches, so only liveness fails.
         Scenario stalled =
-                Scenario.parse(market + "beyond" + network + "+byz,0,6900000-ever,SILENT+byz,1,6900000-ever,SILENT");
+                Scenario.parse(market + "beyond" + network + "+byz,0,6999000-ever,SILENT+byz,1,6999000-ever,SILENT");
 
         assertEquals(
                 InvariantId.LIVENESS,
