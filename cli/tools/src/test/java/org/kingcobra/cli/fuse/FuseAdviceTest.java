@@ -50,10 +50,10 @@ class FuseAdviceTest {
     @Test
     void roundsWithoutAQuorumAreCountedAndGetOneHalfWidth() throws IOException {
         String err = fuse(rooms(), "1", "0.5").err();
-        assertTrue(
-                err.endsWith("kingcobra: 3 of 10 rounds fuse: in others at most 3 of 5 intervals meet, and 4 have to\n"
-                        + "kingcobra: the intervals may be too narrow for healthy sensors: try --half-width 2\n"),
-                err);
+        assertTrue(err.endsWith("""
+                        kingcobra: 3 of 10 rounds fuse: in others at most 3 of 5 intervals meet, and 4 have to
+                        kingcobra: the intervals may be too narrow for healthy sensors: try --half-width 2
+                        """), err);
     }
 
     @Test
