@@ -36,6 +36,7 @@ final class ModelSales {
     static final long HOUR_MICROS = 3_600_000_000L;
     static final long DAY_MICROS = 24 * HOUR_MICROS;
     static final long WINDOW_MICROS = 2 * HOUR_MICROS;
+    private static final long WINDOW_GRACE_MICROS = 60_000_000;
 
     /** The only type without a dispute window. */
     static final TypeId FINAL_SALE = new TypeId(3);
@@ -287,6 +288,8 @@ final class ModelSales {
     Sale disputable(ClientId sender, RequestId id) {
         unless(id.buyer().equals(sender), CourtStatus.NOT_YOUR_TURN);
         unless(sale(id).stage() == SaleStage.DELIVERED, CourtStatus.NOT_DISPUTABLE);
+        // In a backlog, the window's timer may not have run yet.
+        unless(nowMicros.get() < sale(id).dueMicros() + WINDOW_GRACE_MICROS, CourtStatus.NOT_DISPUTABLE);
         return sale(id);
     }
 
