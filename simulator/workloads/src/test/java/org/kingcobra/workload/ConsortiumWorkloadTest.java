@@ -37,6 +37,13 @@ class ConsortiumWorkloadTest {
         assertEquals(Set.of(), missing);
     }
 
+    /** The backup of this schedule has more tile files than all replicas serve in one second. */
+    @Test
+    @Tag("full")
+    void aBackupWaitsUntilIdleReplicasRenewTheirQuotas() {
+        assertEquals(List.of(), Simulation.run(scenarioOf(5934766354773991916L)).violations());
+    }
+
     @Test
     @Tag("full")
     void aShortRunReplaysExactlyAlthoughItUsesRealFiles() {

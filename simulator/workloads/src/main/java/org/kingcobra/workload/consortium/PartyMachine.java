@@ -235,6 +235,8 @@ final class PartyMachine {
 
     BackupResponse.Builder answerBackup(BackupRequest request) {
         BackupResponse.Builder response = run().node.answerBackup(-1, request, group.queue.nowMicros());
+        // Every shell asks this before it sleeps. Otherwise the idle time counts as a pause, and renews no quota.
+        var unusedAndAlreadyScheduled = run().node.nextWakeMicros();
         if (request.hasConfiguration()) {
             record().services().forEach(service -> response.addServices(service.encode()));
         }
