@@ -159,7 +159,11 @@ final class SequenceGenerator {
             return;
         }
         Set<Class<?>> done = new LinkedHashSet<>(List.of(last.request().getClass()));
+        boolean isLastMinute = random.below(4) == 0; // Such a workflow takes as long as its deadlines allow.
         for (int triesLeft = PURSUIT_TRIES; triesLeft > 0 && !run.hasFailed(); triesLeft--) {
+            if (isLastMinute && isReachable(run.newestTimerMicros() - 1)) {
+                run.apply(new Advance(run.newestTimerMicros() - 1));
+            }
             Draw draw = random.pick(draws);
             Object request = test.generate(draw);
             if (!draw.isLastOfAnyRequest(request)) {

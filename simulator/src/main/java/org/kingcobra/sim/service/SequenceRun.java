@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -33,6 +35,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.service.SequenceStep.Act;
@@ -310,6 +314,16 @@ final class SequenceRun {
     /** The time of the next timer or deadline; {@link Long#MAX_VALUE} if there is none. */
     long nextDueMicros() {
         return oracle.executor().nextDueMicros();
+    }
+
+    /** The due time of the pending timer that the service under test has set last; 0 if there is none. */
+    long newestTimerMicros() {
+        return Stream.ofNullable(services().get(test.mount().name()))
+                .flatMap(service -> Services.timers(service).stream())
+                .map(timer -> (TimerId) timer.key().orElseThrow())
+                .max(Comparator.comparingLong(TimerId::number))
+                .map(TimerId::dueMicros)
+                .orElse(0L);
     }
 
     boolean hasFailed() {
