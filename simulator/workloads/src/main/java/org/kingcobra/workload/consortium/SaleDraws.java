@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -143,6 +145,9 @@ record SaleDraws(Merchants merchants, List<Identity> traders, RandomStream rando
     }
 
     private void onCase(CourtCase open) {
+        if (!Instant.EPOCH.plus(market().nowMicros.get(), ChronoUnit.MICROS).isBefore(open.endsBy())) {
+            return; // Its last timer waits in a backlog, and the court takes no further step.
+        }
         if (open.phase() == CourtCase.Phase.ANSWER) {
             merchants.send(
                     traderOf(open.matter().accused()),
