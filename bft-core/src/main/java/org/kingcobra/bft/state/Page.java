@@ -33,6 +33,11 @@ public final class Page {
             return bytes().substring(offset, offset + length).toByteArray();
         }
 
+        /** See {@link Page#storedIndex}. */
+        default ByteString storedIndex() {
+            return ByteString.EMPTY;
+        }
+
         /** See {@link Page#isLost}. */
         default boolean isLost() {
             return false;
@@ -108,6 +113,16 @@ public final class Page {
         return source != null
                 ? source.unverified(offset, length)
                 : bytes().substring(offset, offset + length).toByteArray();
+    }
+
+    /** The index that a store keeps beside this page. It is empty unless there is one whose checksum fits this page. */
+    public ByteString storedIndex() {
+        return source == null ? ByteString.EMPTY : source.storedIndex();
+    }
+
+    /** What produces the bytes; null if the page only holds them. A store recognizes its own pages by it. */
+    public @Nullable Source source() {
+        return source;
     }
 
     /** Whether the disk is known to have lost the bytes. Reading them throws a {@link TileException} until a peer has sent them. */

@@ -102,7 +102,7 @@ class ArchitectureTest {
             pool: message
             order: crypto membership message pool
             transfer: membership message order state wire
-            log: bft message order state wire
+            log: bft message order state store wire
             receipt: wire
             envelope: bft crypto membership state wire
             session: bft envelope membership state wire

@@ -13,6 +13,7 @@ final class LogFiles {
     static final String MARKS = "marks-";
     static final String SNAPSHOT = "snapshot-";
     static final String PAGES = "pages-";
+    static final String INTACT = "intact-";
     static final String VOTES = "votes-";
     static final String DIVERGED = "diverged-";
 

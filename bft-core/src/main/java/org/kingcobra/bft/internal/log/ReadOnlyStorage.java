@@ -59,6 +59,11 @@ public final class ReadOnlyStorage implements Storage {
     }
 
     @Override
+    public long size(String file) {
+        return folder.resolve(file).toFile().length();
+    }
+
+    @Override
     public byte[] read(String file, int offset, int length) {
         return readers.read(file, offset, (int) Math.min(length, fileBytesMax));
     }

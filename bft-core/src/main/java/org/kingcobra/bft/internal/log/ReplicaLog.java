@@ -457,6 +457,7 @@ public final class ReplicaLog {
         });
         if (!arrived.isEmpty()) {
             dropOldSnapshots();
+            snapshots.synced(syncedSnapshots.lastKey());
             storage.discardSetAside(syncedSnapshots.lastKey());
         }
     }

@@ -39,6 +39,11 @@ public interface Storage {
     /** The whole file as the device returns it, which may be corrupt. It is empty if the file is missing. */
     ByteString read(String file);
 
+    /** The length of a page file in bytes, including queued writes; 0 if it is missing. */
+    default long size(String file) {
+        return read(file).size();
+    }
+
     /** At most {@code length} bytes of one append to a page file, written or still queued. Fewer if it ends earlier, and none if it is missing. */
     default byte[] read(String file, int offset, int length) {
         return TileStore.slice(read(file), offset, length).toByteArray();

@@ -143,6 +143,7 @@ public final class ReplicaNode {
         log.map(ReplicaLog::tiles).ifPresent(executor.tiles()::keepIn);
 
         log.map(ReplicaLog::pages).ifPresent(executor.tiles()::keepPagesIn);
+        log.ifPresent(kept -> kept.pages().setPageBytes(executor.pageBytes()));
         log.ifPresent(kept -> kept.keepPages(this::forEachPageInUse));
         booted = boot.snapshot();
         Replica self = config.replica();
@@ -399,11 +400,11 @@ public final class ReplicaNode {
 
     /**
      * On a lost page that commands read: end this run. The next one writes a young page anew from the log, and fetches an old one.
-     * Any other page belongs only to snapshots, which the next ones replace.
+     * Any other page belongs only to snapshots, which the next ones replace. They also replace a damaged index.
      */
     private void onDamage(PageFiles.Damage damage) {
         executor.forEachStoredPage(page -> {
-            if (page.equals(damage.page())) {
+            if (!damage.isOnlyIndex() && page.equals(damage.page())) {
                 throw damage.cause();
             }
         });

@@ -265,7 +265,7 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         List<KeyRange> found = new ArrayList<>();
         Iterator<Page> rest = stored.iterator();
         while (rest.hasNext()) {
-            found.add(KeyRange.restore(rest, page -> RunPage.restored(journal, cache, page)));
+            found.add(KeyRange.restore(rest, page -> new RunPage(journal, cache, page)));
         }
         replace(List.copyOf(ranges.values()), found);
     }

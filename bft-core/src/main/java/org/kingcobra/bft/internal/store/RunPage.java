@@ -42,13 +42,14 @@ final class RunPage implements BlockCache.Holder {
     private final Page page;
     private final byte firstSlot;
 
-    /** It is null until a page that the disk has lost is read again. */
+    /** It is loaded on first use. That counts no work, because replicas differ in what they have loaded. */
     private @Nullable PageIndex index;
 
     /** The blocks that are in the replica's cache, by their numbers. */
     private @Nullable Block @Nullable [] kept;
 
-    private RunPage(Journal journal, Cache cache, Page page) {
+    /** Reads nothing of the page. */
+    RunPage(Journal journal, Cache cache, Page page) {
         this.journal = journal;
         this.cache = cache;
         this.page = page;
@@ -59,16 +60,7 @@ final class RunPage implements BlockCache.Holder {
     /** Stores a new page. */
     static RunPage written(Journal journal, Cache cache, byte[] entries) {
         Page stored = journal.tiles().pages().put(Page.of(UnsafeByteOperations.unsafeWrap(entries)));
-        RunPage made = new RunPage(journal, cache, stored);
-        made.index = made.indexOf(entries);
-        return made;
-    }
-
-    /** Indexes the page at once, so that the first batches after a start are not slow. */
-    static RunPage restored(Journal journal, Cache cache, Page page) {
-        RunPage found = new RunPage(journal, cache, page);
-        found.index = page.isLost() ? null : found.index();
-        return found;
+        return new RunPage(journal, cache, stored);
     }
 
     Page page() {
@@ -77,13 +69,10 @@ final class RunPage implements BlockCache.Holder {
 
     PageIndex index() {
         if (index == null) {
-            index = indexOf(journal.tiles().watched(page::bytes).toByteArray());
+            int blockBytes = new RunSizes(journal.pageBytes()).blockBytes();
+            index = journal.tiles().watched(() -> PageIndex.of(page, blockBytes));
         }
         return index;
-    }
-
-    private PageIndex indexOf(byte[] entries) {
-        return new PageIndex(new Block(entries), new RunSizes(journal.pageBytes()).blockBytes());
     }
 
     /** Reads a block, and counts the work. */

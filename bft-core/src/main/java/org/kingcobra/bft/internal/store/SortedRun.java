@@ -13,12 +13,13 @@ final class SortedRun {
     private final List<RunPage> pages;
     private final long bytes;
 
-    /** The beginning of each page's first key. It is made at the first search, because a restored run may lack a page. */
-    private long @Nullable [] firstWords;
+    /** The beginning of each page's first key; 0 until a search has loaded that page's index. */
+    private final long[] firstWords;
 
     SortedRun(List<RunPage> pages, long bytes) {
         this.pages = pages;
         this.bytes = bytes;
+        this.firstWords = new long[pages.size()];
     }
 
     List<RunPage> pages() {
@@ -32,17 +33,16 @@ final class SortedRun {
 
     /** The last page that begins by this key, or else the first. */
     private int pageOf(SortKey key) {
-        if (firstWords == null) {
-            firstWords =
-                    pages.stream().mapToLong(page -> page.index().fenceWord(0)).toArray();
+        return 1 + Block.lastOf(firstWords.length - 1, before -> beginsBy(before + 1, key));
+    }
+
+    private boolean beginsBy(int page, SortKey key) {
+        if (firstWords[page] == 0) {
+            firstWords[page] = pages.get(page).index().fenceWord(0);
         }
-        long[] words = firstWords;
-        return 1
-                + Block.lastOf(
-                        words.length - 1,
-                        before -> words[before + 1] == key.word
-                                ? pages.get(before + 1).beginsBy(0, key)
-                                : Long.compareUnsigned(words[before + 1], key.word) < 0);
+        return firstWords[page] == key.word
+                ? pages.get(page).beginsBy(0, key)
+                : Long.compareUnsigned(firstWords[page], key.word) < 0;
     }
 
     /** The only block that can hold a key; null if the filter rules the key out. */

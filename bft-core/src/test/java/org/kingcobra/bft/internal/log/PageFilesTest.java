@@ -86,6 +86,7 @@ class PageFilesTest extends LogScene {
         LongStream.rangeClosed(11, 20).forEach(sequence -> append(Entries.decided(sequence)));
         checkpoint(20, stored("b", 100));
         storage.flipBit(last(LogFiles.PAGES), 50);
+        log.pages().scrub(0);
         assertEquals(10, recover().snapshot().orElseThrow().sequence());
     }
 
@@ -95,6 +96,7 @@ class PageFilesTest extends LogScene {
         checkpoint(10, stored("a", 100));
         checkpoint(20, stored("b", 100));
         storage.flipBit(last(LogFiles.PAGES), 50);
+        log.pages().scrub(0);
         assertEquals(20, recover().snapshot().orElseThrow().sequence());
     }
 

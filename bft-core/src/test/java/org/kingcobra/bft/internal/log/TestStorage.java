@@ -20,6 +20,9 @@ public final class TestStorage implements Storage {
     private long freeBytes = Long.MAX_VALUE;
     private boolean failsHalfWay;
 
+    /** What reads of parts of files have returned so far. Only pages and their indexes are read in that way. */
+    long pageBytesRead;
+
     @Override
     public Outcome append(String file, ByteString bytes) {
         if (bytes.size() > freeBytes) {
@@ -50,6 +53,13 @@ public final class TestStorage implements Storage {
     @Override
     public ByteString read(String file) {
         return files.getOrDefault(file, ByteString.EMPTY);
+    }
+
+    @Override
+    public byte[] read(String file, int offset, int length) {
+        byte[] bytes = Storage.super.read(file, offset, length);
+        pageBytesRead += bytes.length;
+        return bytes;
     }
 
     public void setFreeBytes(long bytes) {

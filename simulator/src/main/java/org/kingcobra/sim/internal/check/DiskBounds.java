@@ -40,8 +40,8 @@ final class DiskBounds implements Check {
     /** A snapshot has few page files, because each shared one is larger than all newer ones together. */
     private static final int PAGE_FILES = 16;
 
-    /** The file that marks a first boot. */
-    private static final int TOKENS = 1;
+    /** The file that marks a first boot, and the marker of intact pages, which a crash may double. */
+    private static final int TOKENS = 3;
 
     /**
      * A stable checkpoint.
@@ -188,7 +188,7 @@ final class DiskBounds implements Check {
         long snapshot = disk.largestFile("snapshot-") + 2L * disk.largestFile("pages-");
         long segments = openings + logged / RunContext.SEGMENT_BYTES;
         return new DiskUse(
-                logged + checkpoints * snapshot + disk.largestFile("first-"),
+                logged + checkpoints * snapshot + disk.largestFile("first-") + 2L * disk.largestFile("intact-"),
                 (int) (2 * segments + 2 * checkpoints + PAGE_FILES + TOKENS),
                 behind);
     }

@@ -177,6 +177,11 @@ public final class SimDisk implements Storage {
     }
 
     @Override
+    public long size(String file) {
+        return written.getOrDefault(file, Writes.NONE).size();
+    }
+
+    @Override
     public byte[] read(String file, int offset, int length) {
         Writes write = written.getOrDefault(file, Writes.NONE).upTo(offset + 1);
         return TileStore.slice(write.last, offset - (write.size - write.last.size()), length)
@@ -436,22 +441,28 @@ public final class SimDisk implements Storage {
         settle(written);
     }
 
-    /** A bit flips in one of these pages while the process runs. A page from before a torn write is left alone. */
+    /** A bit flips in one of these pages, or in its index, while the process runs. A page from before a torn write is left alone. */
     public void rotPage(List<Digest> pages) {
         Digest page = random.pick(pages);
+        boolean hitsIndex = random.below(3) == 0;
         for (String file : List.copyOf(written.keySet())) {
             if (file.startsWith(PAGES)) {
-                Writes after = rotten(requireNonNull(written.get(file)), page);
+                Writes after = rotten(requireNonNull(written.get(file)), page, hitsIndex);
                 written.put(file, after);
                 synced.computeIfPresent(file, (name, safe) -> after.upTo(safe.size));
             }
         }
     }
 
-    private Writes rotten(Writes file, Digest page) {
+    /** An index is the write that follows its page. */
+    private Writes rotten(Writes file, Digest page, boolean hitsIndex) {
         ArrayDeque<ByteString> pieces = new ArrayDeque<>();
         for (Writes write = file; write != null; write = write.before) {
-            pieces.push(Digest.of(write.last).equals(page) ? flipped(write.last) : write.last);
+            Writes named = hitsIndex ? write.before : write;
+            boolean isHit = named != null
+                    && !write.last.isEmpty()
+                    && Digest.of(named.last).equals(page);
+            pieces.push(isHit ? flipped(write.last) : write.last);
         }
         Writes after = Writes.of(pieces.pop());
         for (ByteString piece : pieces) {
