@@ -87,7 +87,7 @@ public final class Backups {
      *
      * @param folder gets {@code group.yaml}, and a key file and a folder {@code replica-N} for each replica
      * @param replicas empty keeps the voters and standbys of the newest configuration that the source knows
-     * @param rules empty keeps those of the old group
+     * @param rules empty keeps those of the old group, with the storage limit that it has reached
      */
     public record NewGroup(Path folder, List<Address> replicas, Optional<GroupConfig.Rules> rules) {
         public NewGroup {
@@ -216,6 +216,7 @@ public final class Backups {
      * @param old the party's own newest {@code group.yaml}, against which the source is verified
      * @param parties new cards, whose replicas have new keys. Each party keeps its own key, unless the caller
      *     {@linkplain OldGroup#confirming confirms} a change
+     * @param rules the new group's rules. With those of {@code old}, it keeps a storage limit that was raised later
      * @throws IOException if the source is damaged or of another group, or the mounts or the cards do not fit it
      */
     public static Rebuilt rebuild(

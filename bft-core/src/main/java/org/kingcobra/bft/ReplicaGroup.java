@@ -145,6 +145,26 @@ public interface ReplicaGroup extends AutoCloseable {
     void syncClocks();
 
     /**
+     * Changes a group setting, as {@code kingcobra govern set} does for a group on a network, and blocks until the change
+     * has taken effect. The group needs no authority for this, because this JVM holds the keys of its replicas. The new
+     * value is replicated state, so a persistent group keeps it.
+     *
+     * <pre>{@code
+     * group.changeSetting("storedMebibytesMax", "40960");
+     * }</pre>
+     *
+     * @param name {@code storedMebibytesMax} for the storage limit of all services, in MiB, or the name of a
+     *     {@link org.kingcobra.bft.service.GroupSetting}. It changes in every service that has it
+     * @param value the text of the new value
+     * @throws RefusedException if no service has the setting, or the value is invalid. The storage limit cannot shrink,
+     *     and cannot exceed what this JVM's heap holds for all replicas
+     * @throws GroupStoppedException if the group has stopped
+     * @throws java.util.concurrent.CancellationException if the thread is interrupted; the change may still take effect
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    void changeSetting(String name, String value);
+
+    /**
      * Stops one replica abruptly, even in the middle of a batch, as if its machine had failed.
      *
      * @param replica the replica id, starting at 0

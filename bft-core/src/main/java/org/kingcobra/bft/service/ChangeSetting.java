@@ -1,11 +1,16 @@
 package org.kingcobra.bft.service;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.function.Function;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
 
@@ -15,15 +20,35 @@ public record ChangeSetting(String name, String value) {
     /** The most characters of a new value. */
     public static final int VALUE_LENGTH_MAX = 1_024;
 
-    static final String COMMAND = ".ChangeSetting";
-    static final String QUERY = ".ListSettings";
+    /** The group's own setting: the MiB that all services may store together. It can only grow. */
+    public static final String STORED_MEBIBYTES_MAX = "storedMebibytesMax";
+
+    /** Follows the service's name in the name of this command. */
+    public static final String COMMAND = ".ChangeSetting";
+
+    /** Follows the service's name in the name of {@link ListSettings}. */
+    public static final String QUERY = ".ListSettings";
 
     /** A changeable setting of one service, with the text of its value. */
     public record InForce(String service, String name, String value) {}
 
-    record ListSettings() {}
+    /** The query for the changeable settings of one service. {@link #active} sends it to all services. */
+    public record ListSettings() {}
 
-    record Settings(List<InForce> settings) {}
+    /** The answer to {@link ListSettings}. */
+    public record Settings(List<InForce> settings) {}
+
+    /** A parser for a setting that is a decimal number from {@code min} to {@code max}. Its refusal names that range. */
+    public static Function<String, Long> wholeNumber(long min, long max) {
+        return text -> {
+            Long value = Longs.tryParse(text);
+            if (value == null || value < min || value > max) {
+                throw new RefusedException(
+                        CoreStatus.MALFORMED_COMMAND, CoreReason.SETTING_OUT_OF_RANGE.with(min, max));
+            }
+            return value;
+        };
+    }
 
     /** The request to one service, for {@code GroupAuthority.proposeRequest}. */
     public ByteString requestTo(String service) {

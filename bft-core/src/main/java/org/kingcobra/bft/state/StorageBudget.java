@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.Usage;
 
 /**
  * The bytes that the maps, events and request ids of all services may store together. The heap holds an index of them, or without
- * a folder the bytes themselves. So the group's rules derive this budget from the heap. Services do not use this class.
+ * a folder the bytes themselves. So the group's rules derive this budget from the heap, and it can grow with the heap. Services do not use this class.
  */
 public final class StorageBudget {
     private static final int RESERVE_PARTS = 16;
@@ -28,25 +28,31 @@ public final class StorageBudget {
 
     private final List<User> users = new ArrayList<>();
     private final List<Table> tables = new ArrayList<>();
-    private long bytesMax = Long.MAX_VALUE;
-    private long heapBytes = Long.MAX_VALUE;
+    private LongSupplier bytesMax = () -> Long.MAX_VALUE;
+    private LongSupplier heapBytes = () -> Long.MAX_VALUE;
     private Accounts accounts = Accounts.OF_KEYS;
 
     StorageBudget() {}
 
-    /** For the executor: sets the budget, before the first batch. */
+    /** For the executor: reads the budget and the {@link #heapBytes} from replicated state, in which they can grow. */
+    public void follow(LongSupplier budget, LongSupplier heap) {
+        bytesMax = budget;
+        heapBytes = heap;
+    }
+
+    /** Fixes the budget, whatever the group's limit is. */
     public void limitTo(long bytes) {
-        bytesMax = bytes;
+        bytesMax = () -> bytes;
     }
 
-    /** For the executor: sets the {@link #heapBytes}, before the first batch. */
+    /** Fixes the {@link #heapBytes}, whatever the group's limit is. */
     public void assumeHeap(long bytes) {
-        heapBytes = bytes;
+        heapBytes = () -> bytes;
     }
 
-    /** The heap that the group's rules assume at each replica. It bounds the state that cannot lie on disk. */
+    /** The heap that the budget assumes at each replica. It bounds the state that cannot lie on disk. */
     public long heapBytes() {
-        return heapBytes;
+        return heapBytes.getAsLong();
     }
 
     /** Shows a table with a limit of its own in {@link #usage}, and so in the metrics. It takes nothing from this budget. */
@@ -74,7 +80,7 @@ public final class StorageBudget {
                 .filter(StateSpace::isActive)
                 .distinct()
                 .count();
-        return accounts.equalPart(account, Math.min(capacityBytes, bytesMax / Math.max(1, services)) / 2);
+        return accounts.equalPart(account, Math.min(capacityBytes, bytesMax() / Math.max(1, services)) / 2);
     }
 
     /** The bytes that an account holds in all services. This reads stored pages. */
@@ -87,7 +93,7 @@ public final class StorageBudget {
 
     /** The whole budget. */
     public long bytesMax() {
-        return bytesMax;
+        return bytesMax.getAsLong();
     }
 
     /**
@@ -120,7 +126,7 @@ public final class StorageBudget {
      * reserve beyond the budget. The result may be negative, because timers and migrations are never refused.
      */
     public long freeBytes(long ownBytes) {
-        return Math.max(bytesMax - usedBytes(), bytesMax / RESERVE_PARTS - ownBytes);
+        return Math.max(bytesMax() - usedBytes(), bytesMax() / RESERVE_PARTS - ownBytes);
     }
 
     /** The active parts, by their names. Only a {@link #report reported} capacity can exceed the budget. */
@@ -130,7 +136,7 @@ public final class StorageBudget {
                 .filter(user -> user.space.isActive())
                 .forEach(user -> usage.put(
                         user.name,
-                        new Usage(user.bytes.getAsLong(), Math.min(bytesMax, user.capacityBytes.getAsLong()))));
+                        new Usage(user.bytes.getAsLong(), Math.min(bytesMax(), user.capacityBytes.getAsLong()))));
         tables.stream()
                 .filter(table -> table.space.isActive())
                 .forEach(table -> usage.put(table.name, table.usage.get()));

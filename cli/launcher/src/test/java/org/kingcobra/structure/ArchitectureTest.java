@@ -107,7 +107,7 @@ class ArchitectureTest {
             envelope: bft crypto membership state wire
             session: bft envelope membership state wire
             governance: bft crypto envelope membership message schema session state store typed wire
-            execution: bft crypto envelope governance membership message order pool receipt schema session state store typed wire
+            execution: bft crypto envelope governance membership message order pool receipt schema service session state store typed wire
             client: bft crypto envelope execution membership message receipt session typed wire
             testing: bft crypto envelope execution history idempotency membership message receipt schema service state verify wire
             replica: bft crypto envelope execution governance log membership message order pool session state transfer wire

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.ReplicaGroup;
@@ -28,6 +30,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
 import org.kingcobra.bft.internal.runtime.EventBudget;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
@@ -61,6 +64,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     private final AtomicBoolean isReporting = new AtomicBoolean();
     private final ReplicaClocks clocks;
     private final Stops stops;
+    private final Object settingLock = new Object();
     private final AtomicLong instancesOpened = new AtomicLong();
 
     /** The open clients. The map is also the lock for attaching clients, starting replicas and closing the group. */
@@ -310,6 +314,35 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         do {
             clocks.reportNow().forEach(CompletableFuture::join);
         } while (clocks.isReplaying());
+    }
+
+    @Override
+    public void changeSetting(String name, String value) {
+        ByteString vote = CoreCommands.changeSetting(name, value);
+        synchronized (settingLock) { // A voter's next vote replaces its last one.
+            for (int voter : configurations().newest().voters()) {
+                if (isLinked(voter) && !stops.isGroupStopped() && isDecidedBy(replicas.get(voter), vote)) {
+                    return;
+                }
+            }
+        }
+        throw stops.isGroupStopped()
+                ? stops.reason()
+                : new IllegalStateException("too few replicas are running to change a setting: restart the others");
+    }
+
+    private static boolean isDecidedBy(ReplicaHandle voter, ByteString vote) {
+        try {
+            Reply reply = GroupClient.await(voter.submitAsReplica(vote));
+            if (reply.is(CoreStatus.APPROVAL_RECORDED)) {
+                return false;
+            }
+            reply.orThrow();
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted before the group decided on the setting");
+        }
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.kingcobra.bft.state.Journal;
  *     bytes
  * @param rememberedBytesMax the memory for remembered results. The answers of one batch may take half as much
  * @param pageBytes the page size of the state, on which the signed checkpoints depend
- * @param storedBytesMax see {@link org.kingcobra.bft.state.StorageBudget}
+ * @param storedBytesMax the first value of the {@link org.kingcobra.bft.state.StorageBudget}, which the group can raise
  */
 public record ExecutionLimits(
         int window,
@@ -84,6 +84,11 @@ public record ExecutionLimits(
         long remembered = Math.max(REMEMBERED_BYTES_MIN, Math.min(REMEMBERED_BYTES_MAX, heapBytes / 8));
         return new ExecutionLimits(
                 window, checkpointInterval, (int) clients, remembered, pageBytes, storedBytesFor(heapBytes, isOnDisk));
+    }
+
+    /** The same rules after the group has raised its storage limit. */
+    public ExecutionLimits withStoredBytesMax(long bytes) {
+        return new ExecutionLimits(window, checkpointInterval, clientsMax, rememberedBytesMax, pageBytes, bytes);
     }
 
     /** The heap of one replica with a folder, from which {@link #withinHeap} has made these limits. */

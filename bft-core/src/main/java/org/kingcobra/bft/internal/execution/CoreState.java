@@ -25,6 +25,8 @@ import org.kingcobra.bft.internal.governance.PermittedClients;
 import org.kingcobra.bft.internal.governance.ReplicaStarts;
 import org.kingcobra.bft.internal.governance.Sanctions;
 import org.kingcobra.bft.internal.governance.ServiceVersions;
+import org.kingcobra.bft.internal.governance.SettingVotes;
+import org.kingcobra.bft.internal.governance.StorageLimit;
 import org.kingcobra.bft.internal.session.ClientTable;
 import org.kingcobra.bft.internal.wire.AgreedTimeState;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
@@ -61,6 +63,8 @@ final class CoreState {
             .addAll(Convictions.COLLECTIONS)
             .addAll(Sanctions.COLLECTIONS)
             .addAll(Attendance.COLLECTIONS)
+            .addAll(StorageLimit.COLLECTIONS)
+            .add(SettingVotes.COLLECTION)
             .build();
 
     final StateSpace space;
@@ -82,6 +86,8 @@ final class CoreState {
     final Convictions convictions;
     final Sanctions sanctions;
     final Attendance attendance;
+    final StorageLimit storageLimit;
+    final SettingVotes settingVotes;
 
     private final ExecutionLimits rules;
 
@@ -107,6 +113,13 @@ final class CoreState {
         convictions = new Convictions(space, configurations);
         attendance = new Attendance(space);
         sanctions = new Sanctions(space, configurations, attendance);
+        storageLimit = new StorageLimit(
+                space,
+                rules,
+                configurations,
+                key -> parties.isSuspended(key)
+                        || convictions.convictedMembers().contains(key));
+        settingVotes = new SettingVotes(space);
         space.add(TileListing.NAME, new TileListing(journal));
         space.enter(Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ADDED_LATER));
     }

@@ -34,7 +34,6 @@ import org.kingcobra.bft.internal.backup.Successor;
 import org.kingcobra.bft.internal.embedded.EmbeddedGroup;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.Inbox;
-import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.Authority;
@@ -99,7 +98,7 @@ public final class BackupProvider implements Backups.Provider {
         }
         List<Identity> keys = keys(n);
         Genesis genesis = new Genesis(Identities.nonce(), Lists.transform(keys, Identity::id), options.authority());
-        GroupConfig.Rules rules = lost.rules(Optional.of(ReplicaSetup.rulesForThisHeap(options, n)));
+        GroupConfig.Rules rules = lost.rulesForThisHeap(options, n);
         seed(lost, lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
         GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);
         Backups.Recovery report = lost.report(genesis);

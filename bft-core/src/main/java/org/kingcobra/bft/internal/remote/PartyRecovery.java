@@ -67,7 +67,10 @@ final class PartyRecovery implements Backups.Rebuilt {
         }
         succession = lost.succession(old, TimeUnit.MILLISECONDS.toMicros(newest.toEpochMilli()));
         checkParties(succession.authority(), cards, known.changes());
-        terms = parties.found(lost.rules(Optional.of(rules)), old.services(), old.keyFolder());
+        terms = parties.found(
+                lost.rules(Optional.of(rules).filter(wanted -> !wanted.equals(old.rules()))),
+                old.services(),
+                old.keyFolder());
         genesis = terms.genesis().withCharter(terms.genesis().charter().withOrigin(succession.origin()));
         successor = lost.successor(genesis, terms.rules(), terms.services(), succession.clockMicros());
         recovery = lost.report(genesis);

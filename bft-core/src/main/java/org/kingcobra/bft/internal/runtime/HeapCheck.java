@@ -1,31 +1,28 @@
 package org.kingcobra.bft.internal.runtime;
 
+import com.google.common.math.LongMath;
+import java.math.RoundingMode;
 import java.util.Optional;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 
 /**
- * Compares a replica's heap with the one for which the group's rules were made. With that heap, the rules refuse a command before
+ * Compares a replica's heap with the one for which the group's rules were made, or its storage limit was raised. With that heap, the rules refuse a command before
  * memory runs out. With less, the replica runs only while the state is small enough, and a flood of requests can exhaust it.
  */
 record HeapCheck(HeapShares heap, ExecutionLimits limits) {
     /** With less than this part, the remembered results alone can fill the heap. */
     private static final int LEAST_PART = 8;
 
-    /** Some collectors report up to a ninth less than {@code -Xmx}. */
-    private long ownBytes() {
-        return heap.heapBytes() / heap.replicas() / 7 * 8;
-    }
-
     private boolean isShort() {
-        return ownBytes() < limits.heapBytes();
+        return heap.ownBytes() < limits.heapBytes();
     }
 
     /** Why the replica must not run while its services store this much; empty if it may. */
     Optional<String> refusal(long storedBytes) {
-        if (ownBytes() < limits.heapBytes() / LEAST_PART) {
+        if (heap.ownBytes() < limits.heapBytes() / LEAST_PART) {
             return Optional.of(advice("is too small for the group's rules"));
         }
-        return isShort() && storedBytes > ExecutionLimits.storedBytesFor(ownBytes(), /* isOnDisk= */ true)
+        return isShort() && storedBytes > ExecutionLimits.storedBytesFor(heap.ownBytes(), /* isOnDisk= */ true)
                 ? Optional.of(advice("is too small for the " + (storedBytes >> 20) + " MiB that the services store"))
                 : Optional.empty();
     }
@@ -49,6 +46,6 @@ record HeapCheck(HeapShares heap, ExecutionLimits limits) {
 
     private String advice(String problem) {
         return "its Java heap of " + (heap.heapBytes() >> 20) + " MiB " + problem + ": start Java with -Xmx"
-                + ((limits.heapBytes() * heap.replicas()) >> 20) + "m";
+                + LongMath.divide(limits.heapBytes() * heap.replicas(), 1 << 20, RoundingMode.CEILING) + "m";
     }
 }

@@ -2,11 +2,13 @@ package org.kingcobra.bft.internal.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.model.Limits;
 
 /**
@@ -47,6 +49,16 @@ public record HeapShares(long heapBytes, int replicas) {
                         (int) affordable,
                         "a Java heap of " + (heapBytes >> 20) + " MB is too small for the copies that " + replicas
                                 + " replicas make of a larger one; start Java with a larger -Xmx");
+    }
+
+    /** The most that {@code -Xmx} can have given one replica. Some collectors report up to a ninth less than that option. */
+    long ownBytes() {
+        return heapBytes / replicas / 7 * 8;
+    }
+
+    /** The highest storage limit for which the heap of one replica suffices. */
+    public int storableMebibytes(boolean isOnDisk) {
+        return Ints.saturatedCast(Math.max(1, ExecutionLimits.storedBytesFor(ownBytes(), isOnDisk) >> 20));
     }
 
     /** The bytes for the unanswered operations of all clients together. */

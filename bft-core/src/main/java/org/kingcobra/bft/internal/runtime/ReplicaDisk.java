@@ -57,6 +57,10 @@ public final class ReplicaDisk {
         FirstBoot.init(memory);
     }
 
+    boolean hasFolder() {
+        return folder.isPresent();
+    }
+
     /**
      * Reads the replica's files, and returns the state to start from.
      *

@@ -138,8 +138,12 @@ public record ReplicaSetup(
         return heap.verified();
     }
 
-    HeapCheck heapCheck() {
-        return new HeapCheck(heap, limits());
+    HeapCheck heapCheck(ExecutionLimits limits) {
+        return new HeapCheck(heap, limits);
+    }
+
+    int storableMebibytes() {
+        return heap.storableMebibytes(disk.hasFolder());
     }
 
     ExecutionLimits limits() {

@@ -41,7 +41,8 @@ public enum CoreReason implements Reason {
     // Storage and events
     UNDECLARED_EVENTS("{0} declares none of these events: declare them with service.event(...)"),
     REQUEST_IDS_FULL(
-            "this account's request ids fill its share of the storage: repeat the command later, under the same id"),
+            "this account's request ids fill its share of the storage: repeat the command later, under the same id,"
+                    + " or change requestIdBytes or requestIdSeconds with kingcobra govern set"),
     TOPIC_TOO_LONG("expected an event whose name and subject take at most {0} bytes: use a shorter subject"),
     RETAINED_EVENTS_FULL(
             "this party has published its share of the retained events: wait for the next period, or retain more in a new version"),
@@ -52,7 +53,7 @@ public enum CoreReason implements Reason {
     SERVICE_CAPACITY_REACHED(
             "the service's storage is full: remove entries, or raise the service's capacity in a new version"),
     GROUP_CAPACITY_REACHED(
-            "the group's storage is full: remove entries, or recover into a group with a folder and a larger heap"),
+            "the group's storage is full: remove entries, or raise its limit with kingcobra govern set storedMebibytesMax=N"),
     NET_EVENT("event {0}.{1}"),
     PARTY_HAS_NOT_LEFT("expected a party that has left the group"),
     NO_SUCH_MAP("expected a typed service and one of its maps [{0}]; other maps cannot be freed"),
@@ -65,6 +66,11 @@ public enum CoreReason implements Reason {
     NO_SUCH_SETTING("the service has no such setting: choose one of {0}"),
     SETTING_TOO_LONG("the value is too long: use at most {0} characters"),
     SETTING_REJECTED("the service rejects this value of {0}: use a value like '{1}'"),
+    SETTING_OUT_OF_RANGE("the service rejects this value: use a whole number from {0} to {1}"),
+    UNKNOWN_SETTING("no service has a changeable setting of this name: check its spelling, and the mounted services"),
+    STORAGE_LIMIT_LOWERED("the storage limit can only grow: use at least {0}, or recover into a smaller group"),
+    HEAP_TOO_SMALL("{0} MiB of storage need a heap of {1} MiB and a data folder for each replica, and the replicas {2}"
+            + " have not announced that much: restart them with a larger -Xmx, or replace them"),
     ANNOUNCEMENT_TOO_LARGE("expected an announcement of at most {0} bytes"),
     INVALID_ANNOUNCEMENT("expected services by ascending tag, each with a digest and ascending versions"),
     VERSION_TOO_LOW("expected a version from {0}, got {1}: a service cannot be downgraded"),

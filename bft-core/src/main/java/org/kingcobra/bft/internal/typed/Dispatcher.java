@@ -7,19 +7,16 @@ import java.util.SortedMap;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.schema.ApiSchema;
 
 /**
  * A typed service as the executor sees it: it takes requests by name. {@code org.kingcobra.bft.service.Services} makes
  * these, so no application implements this interface.
  */
-public interface Dispatcher extends Service, ServiceAdapter {
+public interface Dispatcher extends RequestTarget, ServiceAdapter {
     /**
      * A hash of each declaration's types and of each setting, as a version has them. The names are for people, such as
      * {@code Reserve}, {@code map stock} or {@code setting capacity}.
@@ -43,9 +40,6 @@ public interface Dispatcher extends Service, ServiceAdapter {
     /** The names of the requests that it needs from other services, in all versions. */
     Set<String> requiredRequests();
 
-    /** Whether the active version has a command or query of this name. */
-    boolean handles(String name);
-
     /** Whether the active version has declared that this refusal only means "not yet". */
     boolean isTemporary(Reply refusal);
 
@@ -58,26 +52,11 @@ public interface Dispatcher extends Service, ServiceAdapter {
      */
     Optional<String> refusalOfTypes(String name, NamedRequest hashes);
 
-    /** Adds the commands, queries and events of the active version. */
-    void describe(ApiSchema.Builder schema);
-
-    /** Executes a command or query that it {@link #handles}. It throws a {@link RefusedException} to refuse. */
-    Reply call(NamedRequest request, Ordered command, Context context);
-
-    /** Answers a query that it {@link #handles}, as {@link #read} does. */
-    Reply ask(NamedRequest query, Requester reader);
-
-    /** Throws a {@link RefusedException} unless a request that it {@link #handles} may be proposed. It runs no handler. */
-    void check(NamedRequest request);
-
     /** Whether the active version chooses the readers of a topic. */
     boolean isGuarded(String topic);
 
     /** Whether the service lets this client read the events of a topic now. */
     boolean mayRead(Requester reader, String topic);
-
-    /** Answers an {@link Explain} about a request that it {@link #handles}. It runs no handler. */
-    Reply explain(NamedRequest request);
 
     /** Passes an event that any service has {@link Context#broadcast} to its listeners. */
     void hear(Object event, Ordered cause, Context context);

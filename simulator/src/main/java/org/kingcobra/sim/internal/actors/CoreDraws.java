@@ -21,6 +21,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -82,6 +83,10 @@ public final class CoreDraws {
             case CONFIRM_CONVICTED -> command.setConfirmConvicted(convicted(group));
             case TAKE_OVER ->
                 command.setTakeOver(group.sequence() - (onceIn(2) ? 0 : STANDBY_LAG_BATCHES - random.below(3)));
+            case CHANGE_SETTING ->
+                command.getChangeSettingBuilder()
+                        .setName(onceIn(8) ? "nonsense" : ChangeSetting.STORED_MEBIBYTES_MAX)
+                        .setValue(onceIn(8) ? "much" : String.valueOf(nearStorageLimit(group)));
             case FAULT_RECORD -> command.setFaultRecord(true);
             case EVIDENCE_OF -> command.setEvidenceOf(random.below(4));
             default -> command.clearCommand();
@@ -117,6 +122,19 @@ public final class CoreDraws {
                 .orElse(chain.newest());
         Digest statement = chain.statement(onceIn(4) ? pieces.configuration(chain) : proposal);
         return onceIn(4) ? statement.bytes() : sender.sign(statement);
+    }
+
+    /** A number of MiB just below, at or above the group's storage limit. */
+    private int nearStorageLimit(BatchExecutor group) {
+        return (int) Math.min(1 << 20, group.storage().bytesMax() >> 20) + random.below(4) - 1;
+    }
+
+    /** Adds what a replica's heap can hold. It is mostly ample, and sometimes unknown or close to the storage limit. */
+    public AnnouncementProto withHeap(AnnouncementProto announcement, BatchExecutor group) {
+        int mebibytes = onceIn(4) ? nearStorageLimit(group) : -1 - random.below(2);
+        return announcement.toBuilder()
+                .setStorableMebibytes(onceIn(8) ? 0 : mebibytes)
+                .build();
     }
 
     private ByteString convicted(BatchExecutor group) {

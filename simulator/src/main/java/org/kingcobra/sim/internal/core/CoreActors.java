@@ -193,6 +193,7 @@ final class CoreActors {
     private void conspire() {
         CoreCommandProto.CommandCase kind = random.pick(List.of(
                 CoreCommandProto.CommandCase.CONFIRM_CONVICTED,
+                CoreCommandProto.CommandCase.CHANGE_SETTING,
                 CoreCommandProto.CommandCase.ENDORSE,
                 CoreCommandProto.CommandCase.REJOIN));
         CoreCommandProto same = draws.of(kind, member(newest()), executor);
@@ -215,7 +216,7 @@ final class CoreActors {
         int ahead = executor.hasServices() ? random.below(3) : 1 + random.below(2);
         AnnouncementProto release = draws.announcement(executor, ahead);
         for (Identity member : someMembers(1 + random.below(5))) {
-            AnnouncementProto own = onceIn(5) ? draws.announcement(executor, ahead) : release;
+            AnnouncementProto own = draws.withHeap(onceIn(5) ? draws.announcement(executor, ahead) : release, executor);
             if (member.id().equals(group.genesis.replicas().get(0)) && onceIn(3)) {
                 sign(
                         member,

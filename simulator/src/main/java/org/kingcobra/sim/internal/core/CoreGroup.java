@@ -44,6 +44,7 @@ final class CoreGroup {
     private static final int VERSIONS_MAX = 12;
     private static final int CLIENTS = 4;
     private static final int PAGE_BYTES = 1024;
+    private static final long STORED_BYTES = 20L << 30;
     private static final long AMPLE_BYTES = 256L << 20;
     private static final long SCARCE_BYTES = 8 << 10;
 
@@ -71,7 +72,8 @@ final class CoreGroup {
                 window + random.below(4),
                 random.pick(List.of(16, 20, 1_000)),
                 random.below(8) == 0 ? SCARCE_BYTES : AMPLE_BYTES,
-                PAGE_BYTES);
+                PAGE_BYTES,
+                STORED_BYTES);
         newKeys(CLIENTS).forEach(key -> clients.add(identity(key)));
     }
 

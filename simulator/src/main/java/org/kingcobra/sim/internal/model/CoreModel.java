@@ -86,6 +86,7 @@ public final class CoreModel {
     private final ModelEvidence evidence;
     private final ModelConvictions convictions;
     private final ModelVersions versions;
+    private final ModelStorageLimit storageLimit;
     private final Set<CoreRefusal> fired = EnumSet.noneOf(CoreRefusal.class);
     /** The kinds of commands that each key has had its turn for in this batch. */
     private final Map<ClientId, Set<CoreCommandProto.CommandCase>> turns = new TreeMap<>();
@@ -103,6 +104,11 @@ public final class CoreModel {
         this.evidence = new ModelEvidence(keys, members);
         this.convictions = new ModelConvictions(members);
         this.versions = new ModelVersions(members);
+        this.storageLimit = new ModelStorageLimit(
+                members,
+                rules,
+                key -> authority.isSuspended(key)
+                        || convictions.convictedMembers().contains(key));
     }
 
     /** The refusals that the model has predicted so far. */
@@ -136,7 +142,10 @@ public final class CoreModel {
     public boolean isDuty(long sequence, ClientId sender, RequestedOperation operation) {
         CoreCommandProto command = parse(operation.payload());
         return isOfReplicas(operation)
-                && (command.hasRecall() || (members.at(sequence).replicaIdOf(sender) >= 0 && !command.hasAccuse()));
+                && (command.hasRecall()
+                        || (members.at(sequence).replicaIdOf(sender) >= 0
+                                && !command.hasAccuse()
+                                && !command.hasChangeSetting()));
     }
 
     /** Whether a replica's key may sign this operation. */
@@ -152,6 +161,7 @@ public final class CoreModel {
                             ACCUSE,
                             CONFIRM_CONVICTED,
                             TAKE_OVER,
+                            CHANGE_SETTING,
                             RECALL -> true;
                     default -> false;
                 };
@@ -226,7 +236,12 @@ public final class CoreModel {
                 require(members.isMember(step.sender()), CoreRefusal.ANNOUNCEMENT_OF_NO_MEMBER);
                 require(step.isLatest(), CoreRefusal.ANNOUNCEMENT_OVERTAKEN);
                 require(takesTurn(step, command), CoreRefusal.SECOND_ANNOUNCEMENT_IN_A_BATCH);
-                versions.announce(step.sender(), command.getAnnounce());
+                versions.announce(
+                        step.sender(),
+                        command.getAnnounce().toBuilder()
+                                .clearStorableMebibytes()
+                                .build());
+                storageLimit.announce(step.sender(), command.getAnnounce().getStorableMebibytes());
             }
             case CONFIRM_CONVICTED -> convictions.confirm(step, command.getConfirmConvicted());
             case COMMAND_NOT_SET -> throw new CoreRefusal.BrokenRule(CoreRefusal.NO_CORE_COMMAND);
@@ -246,6 +261,10 @@ public final class CoreModel {
                 convictions.takeOver(step, command.getTakeOver());
                 yield proposed();
             }
+            case CHANGE_SETTING ->
+                storageLimit.vote(step, command.getChangeSetting())
+                        ? Prediction.DONE
+                        : new Prediction(CoreStatus.APPROVAL_RECORDED, Optional.empty(), Optional.empty());
             case MEMBERSHIP_STATUS -> Prediction.done(Configuration.CODEC.encode(members.at(step.sequence())));
             case FAULT_RECORD ->
                 Prediction.done(RecordCodec.of(FaultRecord.class).encode(convictions.record()));
@@ -340,7 +359,8 @@ public final class CoreModel {
             hasChanged = false;
             members.compare(executor, found);
             convictions.compare(executor, found);
-            versions.compare(executor, found);
+            versions.compare(executor, storageLimit::hasAnnouncedHeap, found);
+            storageLimit.compare(executor, found);
         }
         return found.first();
     }

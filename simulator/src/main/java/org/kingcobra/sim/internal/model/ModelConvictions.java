@@ -192,7 +192,7 @@ final class ModelConvictions {
         members.takeOver(skippedOf(party).get(0), step.sender());
     }
 
-    private List<ClientId> convictedMembers() {
+    List<ClientId> convictedMembers() {
         return entries.stream()
                 .filter(each -> each.lift.isEmpty() && members.isMember(each.offence.key()))
                 .map(each -> each.offence.key())

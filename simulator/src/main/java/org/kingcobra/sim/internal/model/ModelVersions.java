@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ServiceStatus;
@@ -261,7 +262,7 @@ final class ModelVersions {
     }
 
     /** An executor whose mounts never change runs them without a record, so only a record is compared. */
-    void compare(BatchExecutor executor, Differences found) {
+    void compare(BatchExecutor executor, Predicate<ClientId> hasAnnouncedHeap, Differences found) {
         if (!isRecorded) {
             return;
         }
@@ -279,7 +280,7 @@ final class ModelVersions {
         for (ClientId key : announcers) {
             found.expect(
                     "the record that a key has announced these mounts",
-                    own.equals(announcements.get(key)),
+                    own.equals(announcements.get(key)) && !hasAnnouncedHeap.test(key),
                     !executor.lacksAnnouncement(key));
         }
     }

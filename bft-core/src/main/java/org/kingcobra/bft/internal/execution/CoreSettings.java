@@ -1,0 +1,121 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.kingcobra.bft.service.ChangeSetting.STORED_MEBIBYTES_MAX;
+
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.internal.governance.StorageLimit;
+import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.internal.typed.RequestTarget;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.bft.service.ChangeSetting.InForce;
+
+/** Offers the {@link StorageLimit} as a group setting, through the same two requests as a service offers its settings. */
+final class CoreSettings implements RequestTarget {
+    private static final String COMMAND = CoreState.NAME + ChangeSetting.COMMAND;
+    private static final String QUERY = CoreState.NAME + ChangeSetting.QUERY;
+
+    private final StorageLimit limit;
+    private final boolean hasAuthority;
+
+    CoreSettings(StorageLimit limit, boolean hasAuthority) {
+        this.limit = limit;
+        this.hasAuthority = hasAuthority;
+    }
+
+    @Override
+    public boolean handles(String name) {
+        return (name.equals(COMMAND) || name.equals(QUERY)) && hasLimit();
+    }
+
+    @Override
+    public boolean hasSetting(String name) {
+        return name.equals(STORED_MEBIBYTES_MAX) && hasLimit();
+    }
+
+    private boolean hasLimit() {
+        return limit.bytesMax() < Long.MAX_VALUE;
+    }
+
+    /** Without an authority, no client can send the command. */
+    @Override
+    public void describe(ApiSchema.Builder schema) {
+        if (hasAuthority && hasLimit()) {
+            schema.add(COMMAND, entry(ApiSchema.Kind.COMMAND, ChangeSetting.class, InForce.class));
+            schema.add(
+                    QUERY, entry(ApiSchema.Kind.QUERY, ChangeSetting.ListSettings.class, ChangeSetting.Settings.class));
+        }
+    }
+
+    private static ApiSchema.Builder.Added entry(ApiSchema.Kind kind, Class<?> request, Class<?> answer) {
+        return new ApiSchema.Builder.Added(
+                CoreState.NAME, kind, 1, RecordCodec.of(request), Optional.of(RecordCodec.of(answer)));
+    }
+
+    @Override
+    public Reply call(NamedRequest request, Ordered command, Context context) {
+        if (request.name().equals(QUERY)) {
+            return list();
+        } else if (!command.client().equals(ClientId.AUTHORITY)) {
+            return context.propose(request.encode());
+        }
+        limit.raiseTo(mebibytesOf(request));
+        return Reply.done(RecordCodec.of(InForce.class).encode(current()));
+    }
+
+    @Override
+    public Reply ask(NamedRequest query, Requester reader) {
+        return query.name().equals(QUERY)
+                ? list()
+                : Reply.refused(CoreStatus.NOT_READABLE, CoreReason.NOT_A_QUERY.with(query.name()));
+    }
+
+    private Reply list() {
+        return Reply.done(
+                RecordCodec.of(ChangeSetting.Settings.class).encode(new ChangeSetting.Settings(List.of(current()))));
+    }
+
+    private InForce current() {
+        return new InForce(CoreState.NAME, STORED_MEBIBYTES_MAX, Long.toString(limit.bytesMax() >> 20));
+    }
+
+    @Override
+    public void check(NamedRequest request) {
+        if (request.name().equals(COMMAND)) {
+            limit.check(mebibytesOf(request));
+        }
+    }
+
+    private static long mebibytesOf(NamedRequest request) {
+        ChangeSetting change = RecordCodec.of(ChangeSetting.class)
+                .tryDecode(request.body())
+                .orElseThrow(() -> new RefusedException(
+                        CoreStatus.MALFORMED_COMMAND, CoreReason.INVALID_REQUEST.with(COMMAND, 1, CoreState.NAME)));
+        RefusedException.unless(
+                change.name().equals(STORED_MEBIBYTES_MAX),
+                CoreStatus.MALFORMED_COMMAND,
+                CoreReason.NO_SUCH_SETTING.with(STORED_MEBIBYTES_MAX));
+        return ChangeSetting.wholeNumber(1, Integer.MAX_VALUE).apply(change.value());
+    }
+
+    /** Its requests have no constructor that could reject them. */
+    @Override
+    public Reply explain(NamedRequest request) {
+        return Reply.DONE;
+    }
+
+    @Override
+    public Reply apply(Ordered command, Context context) {
+        return Reply.malformed(CoreReason.UNNAMED_REQUEST.with());
+    }
+}

@@ -1,0 +1,41 @@
+package org.kingcobra.bft.internal.governance;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
+
+/**
+ * The change of a setting that each voter has last asked for. An embedded group need not have an authority, but its
+ * application holds the keys of all voters. So a quorum of voters can approve a change in the authority's place. A replica
+ * on a network never asks for one, so faulty replicas cannot form that quorum.
+ */
+public final class SettingVotes {
+    /** The name of its collection. */
+    public static final String COLLECTION = "setting-votes";
+
+    private final ReplicatedMap<ClientId, ByteString> votes;
+
+    public SettingVotes(StateSpace space) {
+        votes = space.map(COLLECTION, Codec.CLIENT, Codec.BYTES);
+    }
+
+    /** Counts a vote in place of the voter's last one. If it completes a quorum, returns true and forgets all votes. */
+    public boolean approves(Configuration current, ClientId voter, Digest change) {
+        votes.put(voter, change.bytes());
+        List.copyOf(votes.view().keySet()).stream()
+                .filter(key -> !current.votes(current.replicaIdOf(key)))
+                .forEach(votes::remove);
+        boolean isApproved =
+                votes.view().values().stream().filter(change.bytes()::equals).count()
+                        >= current.size().quorum();
+        if (isApproved) {
+            List.copyOf(votes.view().keySet()).forEach(votes::remove);
+        }
+        return isApproved;
+    }
+}

@@ -1,0 +1,87 @@
+package org.kingcobra.sim.internal.model;
+
+import static org.kingcobra.sim.internal.model.CoreRefusal.require;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.wire.SettingChangeProto;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+
+/** The model of the storage limit: what each replica can hold, and the changes that the voters ask for. */
+final class ModelStorageLimit {
+    private final ModelMembers members;
+    private final Predicate<ClientId> isDistrusted;
+    private final long foundingHeapBytes;
+    private final Map<ClientId, Long> storableMebibytes = new TreeMap<>();
+    private final Map<ClientId, SettingChangeProto> votes = new TreeMap<>();
+    private long bytesMax;
+
+    ModelStorageLimit(ModelMembers members, ExecutionLimits rules, Predicate<ClientId> isDistrusted) {
+        this.members = members;
+        this.isDistrusted = isDistrusted;
+        foundingHeapBytes = rules.assumedHeapBytes();
+        bytesMax = rules.storedBytesMax();
+    }
+
+    void announce(ClientId replica, int mebibytes) {
+        storableMebibytes.keySet().removeIf(key -> !members.isMember(key));
+        storableMebibytes.put(replica, Integer.toUnsignedLong(mebibytes));
+    }
+
+    boolean hasAnnouncedHeap(ClientId replica) {
+        return storableMebibytes.getOrDefault(replica, 0L) > 0;
+    }
+
+    /** Returns whether this vote has changed the setting. */
+    boolean vote(CoreModel.Step step, SettingChangeProto change) {
+        Configuration current = members.at(step.sequence());
+        Predicate<ClientId> isVoter = key -> current.votes(current.replicaIdOf(key));
+        require(isVoter.test(step.sender()), CoreRefusal.SETTING_OF_NO_VOTER);
+        long others = votes.keySet().stream()
+                .filter(key -> !key.equals(step.sender()) && isVoter.test(key) && change.equals(votes.get(key)))
+                .count();
+        if (others + 1 < current.size().quorum()) {
+            votes.keySet().removeIf(isVoter.negate());
+            votes.put(step.sender(), change);
+            return false;
+        }
+        require(
+                change.getName().equals("storedMebibytesMax") && bytesMax < Long.MAX_VALUE,
+                CoreRefusal.SETTING_UNKNOWN);
+        require(change.getValue().matches("[1-9][0-9]{0,8}"), CoreRefusal.STORAGE_LIMIT_MALFORMED);
+        long mebibytes = Long.parseLong(change.getValue());
+        require(mebibytes << 20 >= bytesMax, CoreRefusal.STORAGE_LIMIT_LOWERED);
+        if (mebibytes << 20 > bytesMax) {
+            requireHeaps(mebibytes);
+        }
+        bytesMax = mebibytes << 20;
+        votes.clear();
+        return true;
+    }
+
+    private void requireHeaps(long mebibytes) {
+        Configuration newest = members.newest();
+        int holders = 0;
+        for (int voter : newest.voters()) {
+            ClientId key = newest.key(voter).orElseThrow();
+            long storable = storableMebibytes.getOrDefault(key, 0L);
+            holders += storable >= mebibytes ? 1 : 0;
+            require(
+                    storable >= mebibytes || storable == 0 || isDistrusted.test(key),
+                    CoreRefusal.STORAGE_LIMIT_STOPS_A_VOTER);
+        }
+        require(holders >= newest.size().quorum(), CoreRefusal.STORAGE_LIMIT_LACKS_A_QUORUM);
+    }
+
+    void compare(BatchExecutor executor, Differences found) {
+        found.expect("the storage limit", bytesMax, executor.storage().bytesMax());
+        found.expect(
+                "the assumed heap",
+                Math.max(foundingHeapBytes, bytesMax / 10),
+                executor.storage().heapBytes());
+    }
+}
