@@ -58,7 +58,10 @@ public enum CoreStatus implements Status {
     REJOINED_TOO_SOON(14),
     /** The service does not support queries, and accepts only commands. */
     NOT_READABLE(15),
-    /** The command exceeds the computation that one client may use in a batch. Split it into smaller commands. */
+    /**
+     * The command or query exceeds the work that one client may cause in a batch: 2,097,152 steps, or about 10,000 small
+     * writes. Split it into chunks, as docs/how-to/do-bulk-work.md shows.
+     */
     TOO_MUCH_WORK(16),
     /** The operation is administrative, and the caller's key is not part of the group's current authority. */
     NOT_THE_AUTHORITY(17),

@@ -15,6 +15,7 @@ import org.kingcobra.bft.model.ClientId;
  */
 public final class WorkMeter {
     private long stepsLeft = Long.MAX_VALUE;
+    private long stepsMax = Long.MAX_VALUE;
     private long starts;
     private boolean exhausted;
     private Optional<Payer> payer = Optional.empty();
@@ -47,7 +48,7 @@ public final class WorkMeter {
         checkArgument(steps >= 0, "expected at least 0 steps, got %s", steps);
         if (steps > stepsLeft) {
             exhausted = true;
-            throw new ExhaustedException();
+            throw new ExhaustedException(stepsMax);
         }
         stepsLeft -= steps;
     }
@@ -61,6 +62,7 @@ public final class WorkMeter {
     public void start(long steps) {
         starts++;
         stepsLeft = steps;
+        stepsMax = steps;
         exhausted = false;
         payer = Optional.empty();
     }
@@ -82,8 +84,13 @@ public final class WorkMeter {
 
     /** The current command costs more than its client may ask of this batch. */
     public static final class ExhaustedException extends RuntimeException {
-        private ExhaustedException() {
-            super("the command exceeds its client's work limit for one batch", null, false, false);
+        private ExhaustedException(long stepsMax) {
+            super(
+                    "the work limit of " + stepsMax
+                            + " steps is exceeded: split the work into chunks, as docs/how-to/do-bulk-work.md shows",
+                    null,
+                    false,
+                    false);
         }
     }
 }

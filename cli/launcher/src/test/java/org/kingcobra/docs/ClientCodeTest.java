@@ -201,11 +201,16 @@ class ClientCodeTest {
 
     @Test
     void theGuideShowsThisCode() throws IOException {
+        assertGuideShowsCode("docs/how-to/test-client-code.md", ClientCodeTest.class);
+    }
+
+    /** The Java blocks of the page must be the marked parts of the test's source. */
+    static void assertGuideShowsCode(String page, Class<?> test) throws IOException {
         assertEquals(
                 blocks(
-                        "src/test/java/org/kingcobra/docs/ClientCodeTest.java",
+                        "src/test/java/" + test.getName().replace('.', '/') + ".java",
                         "(?ms)^    // guide\n(.*?)\n    // end$"),
-                blocks("../../docs/how-to/test-client-code.md", "(?ms)^```java\n(.*?)\n```$"));
+                blocks("../../" + page, "(?ms)^```java\n(.*?)\n```$"));
     }
 
     private static List<String> blocks(String file, String regex) throws IOException {

@@ -212,7 +212,7 @@ final class BatchExecution {
         long spent = ServiceFailure.isError(reply) ? steps : steps - work.stepsLeft();
         share.spent(payloadBytes, spent);
         return EnvelopeExecution.isPutOff(reply) && WorkShares.isWhole(steps, payloadBytes)
-                ? Reply.refused(CoreStatus.TOO_MUCH_WORK)
+                ? Reply.refused(CoreStatus.TOO_MUCH_WORK, EnvelopeWork.LIMIT_EXCEEDED)
                 : reply;
     }
 

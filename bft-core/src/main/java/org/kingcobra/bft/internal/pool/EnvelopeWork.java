@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.pool;
 
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -25,4 +26,7 @@ public record EnvelopeWork(
      * their stack traces, which no meter sees.
      */
     public static final long REFUSAL_STEPS = 1 << 10;
+
+    /** The signed explanation of work that exceeds {@link #CLIENT_STEPS_MAX} by itself. */
+    public static final String LIMIT_EXCEEDED = CoreReason.WORK_LIMIT.with(CLIENT_STEPS_MAX);
 }

@@ -37,6 +37,9 @@ public enum CoreReason implements Reason {
     // Typed services
     NO_HANDLER("no active service handles {0}"),
     NO_HANDLER_FOR_INVALID_NAME("no active service handles this name"),
+    WORK_LIMIT(
+            "one command, query or timer may take at most {0} steps of work, which is about 10,000 small writes or a scan"
+                    + " of 50,000 small entries: split the work into chunks, as docs/how-to/do-bulk-work.md shows"),
 
     // Storage and events
     UNDECLARED_EVENTS("{0} declares none of these events: declare them with service.event(...)"),
