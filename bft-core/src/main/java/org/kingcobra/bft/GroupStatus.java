@@ -70,6 +70,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param storage see {@link ReplicaMetrics#storage}
      * @param roundTrips to each peer that answers it, by replica id: the least of the last eight samples
      * @param threadTime see {@link ReplicaMetrics#threadTime}
+     * @param catchUp its progress; empty unless it is catching up
      */
     public record SelfReport(
             long sequence,
@@ -88,7 +89,8 @@ public record GroupStatus(List<MemberStatus> replicas) {
             SortedMap<String, Usage> storage,
             SortedMap<Integer, Duration> roundTrips,
             Map<String, Duration> threadTime,
-            Split.Trace trace) {
+            Split.Trace trace,
+            Optional<CatchUpProgress> catchUp) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             distrustedPeers = List.copyOf(distrustedPeers);

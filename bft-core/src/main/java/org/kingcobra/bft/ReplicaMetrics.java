@@ -63,9 +63,12 @@ public interface ReplicaMetrics {
          * quorum. It does not lead, and resumes by itself when the disk recovers.
          */
         SLOW_DISK,
-        /** Its thread has not finished a turn for a minute. */
+        /**
+         * For a minute, its thread has not finished a turn, executed a batch, or read or written a file. While it installs a
+         * snapshot, that time is ten minutes.
+         */
         STUCK,
-        /** Its thread has not finished a turn for five seconds. */
+        /** Its thread has not finished a turn for five seconds, and does not install a snapshot. */
         BUSY,
         /** Its log has no space, or its history cannot be written. It resumes by itself when that ends. */
         DISK_FULL,
@@ -124,6 +127,10 @@ public interface ReplicaMetrics {
         /** Envelopes in its pool. While it is busy or stuck in a batch, at least those of that batch. */
         PENDING_ENVELOPES,
         LAG_BATCHES,
+        /** The bytes that it has fetched of the snapshot that it downloads or installs; 0 if there is none. */
+        TRANSFER_FETCHED_BYTES,
+        /** An estimate of all bytes that it must fetch for that snapshot; 0 until a page has arrived. */
+        TRANSFER_TOTAL_BYTES,
         /** Its last clock reading less agreed time. It is negative if agreed time is ahead, and 0 until both exist. */
         CLOCK_OFFSET_SECONDS,
         /**

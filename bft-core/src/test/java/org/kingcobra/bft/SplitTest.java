@@ -40,7 +40,8 @@ class SplitTest {
                             new TreeMap<>(),
                             new TreeMap<>(),
                             Map.of(),
-                            areStates ? new Split.Trace(Map.of(), digests) : new Split.Trace(digests, Map.of())));
+                            areStates ? new Split.Trace(Map.of(), digests) : new Split.Trace(digests, Map.of()),
+                            Optional.empty()));
         }
         return Split.among(reports, new GroupSize(4));
     }

@@ -204,6 +204,8 @@ public final class ReplicaMeters implements MeterBinder {
             case IS_VOTER -> "1 if this replica is one of the voters";
             case PENDING_ENVELOPES -> "Envelopes that are not executed yet";
             case LAG_BATCHES -> "Batches by which f+1 replicas are ahead";
+            case TRANSFER_FETCHED_BYTES -> "Bytes that the running state transfer has fetched";
+            case TRANSFER_TOTAL_BYTES -> "Estimated bytes that the running state transfer needs in all";
             case CLOCK_OFFSET_SECONDS -> "This replica's clock minus agreed time";
             case FAULTS_TOLERATED -> "How many more replicas may fail";
             case CONVICTIONS -> "Convictions of replicas since the group began";

@@ -237,7 +237,8 @@ class ConsolePageTest {
                                 new TreeMap<>(Map.of("shop", new Usage(id == 0 ? 0 : 2_048, 1 << 20))),
                                 new TreeMap<>(),
                                 Map.of(),
-                                Split.Trace.NONE)),
+                                Split.Trace.NONE,
+                                Optional.empty())),
                         ""))
                 .toList());
     }

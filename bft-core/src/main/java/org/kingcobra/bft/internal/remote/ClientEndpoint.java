@@ -406,7 +406,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 LinkCodec.storage(report),
                 LinkCodec.roundTrips(report),
                 Maps.transformValues(report.getThreadNanosMap(), Duration::ofNanos),
-                new Split.Trace(LinkCodec.prefixes(report.getHeads()), LinkCodec.prefixes(report.getStates())));
+                new Split.Trace(LinkCodec.prefixes(report.getHeads()), LinkCodec.prefixes(report.getStates())),
+                LinkCodec.catchUp(report));
         return new MemberStatus(
                 replicaId,
                 holder.key(),

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.kingcobra.bft.CatchUpProgress;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.client.ClientEffect;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkBusy;
+import org.kingcobra.bft.internal.wire.LinkCatchUp;
 import org.kingcobra.bft.internal.wire.LinkChainHead;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.internal.wire.LinkLeader;
@@ -124,8 +126,8 @@ public final class LinkCodec {
         return new ReplicaMonitor.ChainHead(head.getSequence(), new Digest(sized(head.getChainHead(), Digest.BYTES)));
     }
 
-    static String encode(Health health) {
-        return health.name().toLowerCase(Locale.ROOT);
+    static String encode(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
     }
 
     /** A state that only a later release knows counts as one in which the replica does not vote. */
@@ -134,6 +136,23 @@ public final class LinkCodec {
                 .filter(known -> encode(known).equals(name))
                 .findFirst()
                 .orElse(Health.NOT_VOTING);
+    }
+
+    static LinkCatchUp encode(CatchUpProgress progress) {
+        return LinkCatchUp.newBuilder()
+                .setStage(encode(progress.stage()))
+                .setDone(progress.done())
+                .setTotal(progress.total())
+                .build();
+    }
+
+    /** It is also empty for a stage that only a later release knows. */
+    static Optional<CatchUpProgress> catchUp(LinkReport report) {
+        LinkCatchUp sent = report.getCatchUp();
+        return Stream.of(CatchUpProgress.Stage.values())
+                .filter(known -> encode(known).equals(sent.getStage()))
+                .findFirst()
+                .map(stage -> new CatchUpProgress(stage, sent.getDone(), sent.getTotal()));
     }
 
     static long number(ByteString payload) throws InvalidProtocolBufferException {

@@ -8,6 +8,7 @@ import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.transfer.DownloadProgress;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.membership.Configuration.Member;
@@ -59,6 +60,9 @@ public interface ReplicaIo {
 
     /** A quorum has signed the checkpoint. */
     default void stable(long sequence) {}
+
+    /** A download is complete. The replica now installs the snapshot, which can take minutes. */
+    default void installing(DownloadProgress download) {}
 
     /** A state transfer has replaced the state. */
     void restored(BatchExecutor state);

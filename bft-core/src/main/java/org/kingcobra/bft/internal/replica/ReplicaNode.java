@@ -30,6 +30,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.TimeFreshness;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.replica.Boot.Rosters;
+import org.kingcobra.bft.internal.transfer.DownloadProgress;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.StateTransfer;
 import org.kingcobra.bft.internal.transfer.TransferEffect;
@@ -483,6 +484,11 @@ public final class ReplicaNode {
         return transfer.isUnderWay() || !transfer.hasTiles();
     }
 
+    /** It is empty unless the replica downloads a snapshot. */
+    public Optional<DownloadProgress> downloadProgress() {
+        return transfer.progress();
+    }
+
     /** Whether this replica has all tile files that its state names. Until then it executes nothing. */
     public boolean hasTiles() {
         return transfer.hasTiles();
@@ -800,6 +806,7 @@ public final class ReplicaNode {
             events.add(new Event.UpToDate());
             return;
         }
+        io.installing(transfer.lastCompleted());
         BatchExecutor transferred =
                 CheckpointStates.restored(state, config.newExecutor().get(), executor);
         OptionalLong fork = executor.fork(transferred);

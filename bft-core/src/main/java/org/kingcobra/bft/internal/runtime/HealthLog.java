@@ -74,7 +74,7 @@ final class HealthLog {
     private static String adviceFor(Health health) {
         return switch (health) {
             case STOPPED, STARTING, READY -> "";
-            case STUCK -> ": its thread has been blocked for a minute. Take a thread dump, and restart it";
+            case STUCK -> ": its thread has made no progress for a minute or more. Take a thread dump, and restart it";
             case BUSY -> ": its thread has been blocked for five seconds. Look for a slow handler or a full heap";
             case SLOW_DISK ->
                 ": a disk is slow or hangs. Check the disks of its data and its history, and that it gets CPU time";

@@ -130,6 +130,11 @@ public final class ReplicaDisk {
         }
     }
 
+    /** A number that changes whenever the replica reads or writes a file. Any thread may call this. */
+    long accesses() {
+        return files.map(FileStorage::accesses).orElse(0L);
+    }
+
     /** How full the folder's file system is; empty without a folder. */
     Optional<Usage> usage() {
         return folder.map(Path::toFile)

@@ -24,6 +24,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.logging.Level;
 import java.util.stream.Stream;
+import org.kingcobra.bft.CatchUpProgress;
+import org.kingcobra.bft.CatchUpProgress.Stage;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.PartyUsage;
@@ -38,6 +40,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.transfer.DownloadProgress;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
@@ -60,6 +63,9 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     private static final long STUCK_MICROS = 60_000_000;
 
+    /** A service that restores its state may show no progress for long, and a restart would only repeat that work. */
+    private static final long STUCK_IN_INSTALL_MICROS = 600_000_000;
+
     /** Shorter than {@link #RECENT_MICROS}, so that the cause shows before its symptoms. */
     private static final long HUNG_SYNC_MICROS = 3_000_000;
 
@@ -80,6 +86,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private final int replicaId;
     private final LongSupplier clockMicros;
     private final HealthLog healthLog;
+    private final CatchUpLog catchUp;
     private final AtomicLongArray counts = new AtomicLongArray(Count.values().length);
     private final AtomicLongArray levels = new AtomicLongArray(Level.values().length);
     private final Map<Integer, VoterProgress> progressByReplica = new ConcurrentHashMap<>();
@@ -88,6 +95,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private final Stopwatches accepted = new Stopwatches();
     private volatile Health health = Health.STARTING;
     private volatile long sampledMicros = NEVER;
+
+    /** When the loop last began or ended an install, or the watchdog saw that it had begun a batch or used a file. */
+    private volatile long progressMicros = NEVER;
+
+    private long watchedWork;
     private volatile StateTime time = StateTime.NONE;
     private volatile SortedMap<String, Usage> storage = ImmutableSortedMap.of();
     private volatile Map<String, PartyUsage> parties = Map.of();
@@ -110,6 +122,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile ChainHead lastHead = ChainHead.NONE;
     private long stableSequence;
     private long differingPeers;
+    private boolean isFetchingState;
     private volatile Split.Trace trace = Split.Trace.NONE;
     private List<Integer> convictedVoters = List.of();
     private Optional<String> advice = Optional.empty();
@@ -117,11 +130,12 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private Map<Integer, ClientId> keys = Map.of();
 
     ReplicaMonitor(int replicaId, LongSupplier clockMicros) {
-        this(replicaId, clockMicros, new HealthLog(replicaId, LOG));
+        this(replicaId, clockMicros, LOG);
     }
 
-    ReplicaMonitor(int replicaId, LongSupplier clockMicros, HealthLog healthLog) {
-        this.healthLog = healthLog;
+    ReplicaMonitor(int replicaId, LongSupplier clockMicros, Logger log) {
+        this.healthLog = new HealthLog(replicaId, log);
+        this.catchUp = new CatchUpLog(replicaId, clockMicros, log);
         this.replicaId = replicaId;
         this.clockMicros = clockMicros;
     }
@@ -185,6 +199,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         isStopped = false;
         syncBegunMicros = NEVER;
         healthLog.starting();
+        catchUp.reset();
         replacedLeaders = 0;
         completedTerms = 0;
         forgetHeads();
@@ -205,8 +220,27 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         return healthLog;
     }
 
-    /** Logs a change of health. The watchdog's thread calls this too, because a blocked loop cannot. */
-    void logHealth() {
+    /**
+     * The watchdog's thread calls this once a second, because a blocked loop cannot report on itself.
+     *
+     * @param diskAccesses a number that changes whenever the loop reads or writes a file
+     */
+    void watch(long diskAccesses) {
+        long work = diskAccesses + count(Count.BATCHES);
+        if (work != watchedWork) {
+            watchedWork = work;
+            progressMicros = clockMicros.getAsLong();
+        }
+        logHealth();
+        catchUp.reportIfDue();
+    }
+
+    /** It is empty unless the replica is catching up. Any thread may call this. */
+    public Optional<CatchUpProgress> catchUpProgress() {
+        return catchUp.progress();
+    }
+
+    private void logHealth() {
         healthLog.update(this::health, levels.get(Level.SEQUENCE.ordinal()));
     }
 
@@ -292,10 +326,22 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         }
     }
 
+    /** Between two downloads, a replica may still be fetching a state: it then polls its peers. */
+    void fetching(boolean isFetching, Optional<DownloadProgress> download) {
+        isFetchingState = isFetching;
+        download.ifPresent(catchUp::downloading);
+    }
+
+    void installing(DownloadProgress download) {
+        progressMicros = clockMicros.getAsLong();
+        catchUp.installing(download);
+    }
+
     void restored(long sequence) {
+        progressMicros = clockMicros.getAsLong();
         add(Count.STATE_TRANSFERS, 1);
         forgetHeads();
-        LOG.info("replica {} continues from its peers' state after batch {}", replicaId, sequence);
+        catchUp.installed(sequence);
     }
 
     /** Counts and logs a damaged file, from any thread. The text is a sentence without its subject. */
@@ -446,6 +492,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     void executed(long sequence, Digest chainHead) {
         executingEnvelopes = 0;
+        catchUp.executed(sequence);
         lastHead = new ChainHead(sequence, chainHead);
         heads[Math.floorMod(sequence, HEADS_KEPT)] = lastHead;
         end(Phase.EXECUTE, executionMicros);
@@ -480,8 +527,13 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         return begunMicros == NEVER ? 0 : clockMicros.getAsLong() - begunMicros;
     }
 
+    /** Whether an input may wait long for the loop. */
+    public boolean isBlocked() {
+        return isStalled() || catchUp.isAt(Stage.INSTALL);
+    }
+
     /** Whether the loop has not turned for five seconds, whatever the reason. */
-    public boolean isStalled() {
+    private boolean isStalled() {
         return !isStopped && ageMicros(sampledMicros) > RECENT_MICROS;
     }
 
@@ -521,6 +573,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;
         follow(node.executor().faultRecord());
+        fetching(node.isFetchingState(), node.downloadProgress());
         sample(order.membership().voters(), node.executor().sequence(), order.isDiverged() ? Health.DIVERGED : voting);
     }
 
@@ -587,6 +640,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             progressByReplica.values().forEach(progress -> progress.compareWithGroup(groupSequence, nowMicros));
             // More than f amnesiac replicas may never catch up. Their operator must learn that they do not vote.
             found = self.levelMicros >= sinceMicros || own == Health.NOT_VOTING ? own : Health.LAGGING;
+            followReplay(executed, groupSequence, self.levelMicros >= sinceMicros);
         }
         List<VoterProgress> convicted =
                 convictedVoters.stream().map(this::progress).toList();
@@ -606,6 +660,17 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         found = own == Health.DIVERGED ? own : found;
         health = isOutnumbered ? Health.OTHER_HISTORY : found;
         logHealth();
+    }
+
+    private void followReplay(long executed, long groupSequence, boolean isLevel) {
+        if (isFetchingState && catchUp.isAt(Stage.DOWNLOAD)) {
+            return;
+        }
+        if (isLevel) {
+            catchUp.caughtUp(executed);
+        } else {
+            catchUp.replaying(executed, groupSequence);
+        }
     }
 
     private void set(Level level, long value) {
@@ -638,13 +703,22 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         } else if (last == Health.STOPPED || last == Health.STARTING || ageMicros <= RECENT_MICROS) {
             return last == Health.READY && isClockWithheld ? Health.CLOCK_AHEAD : last;
         }
-        return ageMicros > STUCK_MICROS ? Health.STUCK : Health.BUSY;
+        long idleMicros = Math.min(ageMicros, clockMicros.getAsLong() - progressMicros);
+        if (catchUp.isAt(Stage.INSTALL)) {
+            return idleMicros > STUCK_IN_INSTALL_MICROS ? Health.STUCK : Health.LAGGING;
+        }
+        return idleMicros > STUCK_MICROS ? Health.STUCK : Health.BUSY;
     }
 
     @Override
     public long level(Level level) {
         if (level == Level.DISK_PENDING_SYNC_SECONDS) {
             return TimeUnit.MICROSECONDS.toSeconds(pendingSyncMicros());
+        } else if (level == Level.TRANSFER_FETCHED_BYTES || level == Level.TRANSFER_TOTAL_BYTES) {
+            return catchUp.progress()
+                    .filter(now -> now.stage() != Stage.REPLAY)
+                    .map(now -> level == Level.TRANSFER_TOTAL_BYTES ? now.total() : now.done())
+                    .orElse(0L);
         } else if (level == Level.CLOCK_OFFSET_SECONDS) {
             long agreedMicros = time.agreedMicros();
             boolean isKnown = agreedMicros != 0 && readingMicros != 0;
@@ -665,7 +739,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         return switch (health()) {
             case STOPPED, STARTING, STUCK, BUSY, DISK_FULL -> false;
             case SLOW_DISK -> !isStalled() && health != Health.DISK_FULL && health != Health.SLOW_DISK;
-            default -> true;
+            default -> !isStalled();
         };
     }
 

@@ -44,6 +44,7 @@ public final class StateTransfer {
     private Optional<CheckpointPoll> poll = Optional.empty();
     private Optional<Download> download = Optional.empty();
     private Optional<TileRepair> repair = Optional.empty();
+    private DownloadProgress lastCompleted = new DownloadProgress(0, 0, 0);
     private long wantedSequence;
     /**
      * The sequence of the last fetched state. If the wanted state is unavailable, only a newer state than this helps.
@@ -188,6 +189,16 @@ public final class StateTransfer {
         return download.isPresent();
     }
 
+    /** The download that has led to the last {@link TransferEffect.Install}. */
+    public DownloadProgress lastCompleted() {
+        return lastCompleted;
+    }
+
+    /** It is empty unless a download is running. */
+    public Optional<DownloadProgress> progress() {
+        return download.map(Download::progress);
+    }
+
     /** Whether a poll or a download is running. */
     public boolean isUnderWay() {
         return poll.isPresent() || download.isPresent();
@@ -307,6 +318,7 @@ public final class StateTransfer {
         running.advance(nowMicros);
         Optional<TransferEffect.Install> result = running.result();
         if (result.isPresent()) {
+            lastCompleted = running.progress();
             onFetched(running.target().sequence());
             effects.add(result.get());
         } else if (running.hasFailed()) {

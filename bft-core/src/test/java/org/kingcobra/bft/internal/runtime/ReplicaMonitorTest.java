@@ -27,6 +27,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.transfer.DownloadProgress;
 import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -37,12 +38,13 @@ class ReplicaMonitorTest {
     private static final List<Integer> VOTERS = List.of(0, 1, 2, 7);
 
     private long nowMicros;
+    private long diskAccesses;
     private final List<String> lines = new ArrayList<>();
-    private final ReplicaMonitor monitor = new ReplicaMonitor(
-            0, () -> nowMicros, new HealthLog(0, Reflection.newProxy(Logger.class, (proxy, method, arguments) -> {
+    private final ReplicaMonitor monitor =
+            new ReplicaMonitor(0, () -> nowMicros, Reflection.newProxy(Logger.class, (proxy, method, arguments) -> {
                 lines.add(method.getName() + " " + arguments[1]);
                 return null;
-            })));
+            }));
 
     /** Health and faults tolerated, after the voters have reported these sequences for some seconds. */
     private String after(int seconds, long... executed) {
@@ -64,10 +66,10 @@ class ReplicaMonitorTest {
         after(3, 5, 5, 5, 5);
         for (int second = 0; second < 100; second++) { // Only the watchdog's thread runs.
             nowMicros += 1_000_000;
-            monitor.logHealth();
+            monitor.watch(0);
         }
         monitor.healthLog().failed("its disk failed");
-        monitor.logHealth();
+        monitor.watch(0);
         monitor.healthLog().stopped("it was closed");
         monitor.starting();
 
@@ -191,6 +193,71 @@ class ReplicaMonitorTest {
         assertEquals(Health.BUSY, monitor.health());
         nowMicros += 60_000_000;
         assertFalse(monitor.health().isLive());
+    }
+
+    /** The health after a turn of the loop has lasted some more seconds, in each of which this work is done. */
+    private Health afterBlocked(int seconds, Runnable work) {
+        for (int second = 0; second < seconds; second++) {
+            nowMicros += 1_000_000;
+            work.run();
+            monitor.watch(diskAccesses);
+        }
+        return monitor.health();
+    }
+
+    @Test
+    void aLongTurnStaysLiveWhileItExecutesBatchesOrUsesItsFiles() {
+        after(1, 5, 5, 5, 5);
+
+        assertEquals(Health.BUSY, afterBlocked(1_000, () -> monitor.executing(new DecidedBatch(6, List.of()))));
+        assertEquals(Health.BUSY, afterBlocked(1_000, () -> diskAccesses++));
+        assertEquals(Health.STUCK, afterBlocked(61, () -> {}));
+    }
+
+    @Test
+    void anInstallIsStuckOnlyAfterTenMinutesWithoutProgress() {
+        after(1, 5, 900, 900, 900);
+        monitor.installing(new DownloadProgress(800, 7, 7));
+
+        assertEquals(Health.LAGGING, afterBlocked(599, () -> {}));
+        assertEquals(-3, monitor.level(Level.FAULTS_TOLERATED));
+        assertEquals(Health.LAGGING, afterBlocked(3_600, () -> diskAccesses++));
+        assertEquals(Health.STUCK, afterBlocked(601, () -> {}));
+        monitor.restored(800);
+        assertEquals(Health.BUSY, afterBlocked(59, () -> {}));
+        assertEquals(Health.STUCK, afterBlocked(2, () -> {}));
+    }
+
+    @Test
+    void aTransferLogsEachStageAndItsProgressEveryTenSeconds() {
+        monitor.fetching(true, Optional.of(new DownloadProgress(800, 0, 0)));
+        monitor.fetching(true, Optional.of(new DownloadProgress(800, 5 << 20, 2L << 30)));
+        after(10, 5, 900, 900, 900);
+        monitor.watch(0);
+        assertEquals(5 << 20, monitor.level(Level.TRANSFER_FETCHED_BYTES));
+        assertEquals(2L << 30, monitor.level(Level.TRANSFER_TOTAL_BYTES));
+        monitor.installing(new DownloadProgress(800, 2L << 30, 2L << 30));
+        afterBlocked(19, () -> {});
+        monitor.restored(800);
+        monitor.fetching(false, Optional.empty());
+        after(10, 850, 990, 990, 990);
+        monitor.executed(851, Digest.ZERO);
+        monitor.watch(0);
+        assertEquals(0, monitor.level(Level.TRANSFER_TOTAL_BYTES));
+        after(20, 990, 990, 990, 990);
+        monitor.watch(0);
+
+        assertEquals(
+                List.of(
+                        "info replica 0 begins to download its peers' snapshot after batch 800",
+                        "info replica 0 is downloading a snapshot, 5 of about 2,048 MiB",
+                        "info replica 0 has fetched 2048 MiB, and installs the snapshot",
+                        "info replica 0 is installing a snapshot, after fetching 2,048 MiB",
+                        "info replica 0 continues from its peers' state after batch 800, and replays the later batches",
+                        "info replica 0 is replaying its peers' log, at batch 851 of 990",
+                        "info replica 0 has caught up with its peers at batch 990, after 40 s"),
+                lines.stream().filter(line -> !line.contains("its health")).toList());
+        assertEquals(Optional.empty(), monitor.catchUpProgress());
     }
 
     @Test

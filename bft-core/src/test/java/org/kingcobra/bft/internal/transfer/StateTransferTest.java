@@ -283,6 +283,19 @@ class StateTransferTest extends FetchingReplica {
     }
 
     @Test
+    void aDownloadEstimatesItsTotalFromThePagesThatHaveArrived() {
+        allAnnounce(NEW);
+        assertEquals(Optional.of(new DownloadProgress(16, 0, 0)), transfer.progress());
+        sendsManifest(0, NEW);
+        sendsChunk(0, NEW, 0);
+        assertEquals(Optional.of(new DownloadProgress(16, 4, 16)), transfer.progress());
+        List.of(1, 2, 3).forEach(chunk -> sendsChunk(1, NEW, chunk));
+
+        assertEquals(Optional.empty(), transfer.progress());
+        assertEquals(new DownloadProgress(16, 16, 16), transfer.lastCompleted());
+    }
+
+    @Test
     void equalChunksAreFetchedOnce() {
         Snapshot equal = Snapshots.of(16, "zerozerozero");
         allAnnounce(equal);

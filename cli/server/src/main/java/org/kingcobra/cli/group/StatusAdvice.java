@@ -3,13 +3,16 @@ package org.kingcobra.cli.group;
 import com.google.common.base.Joiner;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.kingcobra.bft.CatchUpProgress;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
@@ -19,6 +22,9 @@ import org.kingcobra.bft.model.Digest;
 
 /** The last lines of {@code status}: the problems that its table shows, and advice for the operator. */
 final class StatusAdvice {
+    private static final Set<Health> STATES_OF_CATCH_UP =
+            Sets.immutableEnumSet(Health.LAGGING, Health.NOT_VOTING, Health.BUSY);
+
     private final GroupStatus status;
     private final List<String> findings = new ArrayList<>();
     private final List<String> hints = new ArrayList<>();
@@ -31,11 +37,16 @@ final class StatusAdvice {
         compareHistories(historyId);
         status.split().map(Split::describe).ifPresent(findings::add);
         for (Health health : Health.values()) {
-            List<Integer> ids = ids(replicaId -> replicaId.health().equals(Optional.of(health)));
+            List<Integer> ids = ids(member -> member.health().equals(Optional.of(health)) && !isCatchingUp(member));
             if (!ids.isEmpty()) {
                 remedy(health).ifPresent(remedy -> findings.add(name(ids) + ": " + remedy));
             }
         }
+        status.replicas().stream()
+                .filter(StatusAdvice::isCatchingUp)
+                .forEach(member -> findings.add("replica " + member.id() + ": "
+                        + catchUp(member).orElseThrow().describe()
+                        + ". Wait, and do not restart it while it makes progress."));
         List<Integer> foreign =
                 ids(replicaId -> replicaId.problem().contains("the TLS certificate belongs to a different group"));
         if (!foreign.isEmpty()) {
@@ -47,8 +58,8 @@ final class StatusAdvice {
         if (!down.isEmpty()) {
             findings.add(
                     name(down) + ": no answer. Read its log first: the replica may have stopped on purpose, to protect"
-                            + " its files from a fork. Then start the process again. If it runs, check the network,"
-                            + " or raise --timeout-ms.");
+                            + " its files from a fork. Then start the process again. If it runs, it may still be"
+                            + " loading its files. Otherwise check the network, or raise --timeout-ms.");
         }
         status.replicas()
                 .forEach(replicaId -> replicaId
@@ -65,6 +76,16 @@ final class StatusAdvice {
                             + "' to each group.yaml. This prevents replicas with empty folders from starting a"
                             + " second history."));
         }
+    }
+
+    private static Optional<CatchUpProgress> catchUp(MemberStatus member) {
+        return member.report().flatMap(SelfReport::catchUp);
+    }
+
+    /** Whether a catch-up explains the replica's state, so that its progress replaces the remedy. */
+    private static boolean isCatchingUp(MemberStatus member) {
+        return catchUp(member).isPresent()
+                && member.health().filter(STATES_OF_CATCH_UP::contains).isPresent();
     }
 
     private void historyHole(MemberStatus member) {
@@ -156,7 +177,7 @@ final class StatusAdvice {
                     case STOPPED -> "stopping. Read its log, and start the process again.";
                     case STARTING -> "starting. Wait, and start the others: a replica with an empty folder needs them.";
                     case STUCK ->
-                        "its event loop has stalled for a minute. Take a thread dump, and restart the process.";
+                        "its event loop has stalled for a minute or more. Take a thread dump, and restart the process.";
                     case BUSY -> "its event loop has stalled for five seconds. Look for a slow service or a full heap.";
                     case SLOW_DISK ->
                         "the disk of its log or history is slow or hangs, so it does not lead. Check that disk, or replace it.";

@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kingcobra.bft.CatchUpProgress;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientNotPermittedException;
@@ -113,7 +114,14 @@ public final class StatusCommand implements Callable<Integer> {
             int linkedPeers,
             int formatVersion,
             Instant certificateExpiry,
-            List<RoundTripJson> roundTrips) {}
+            List<RoundTripJson> roundTrips,
+            Optional<CatchUpJson> catchUp) {}
+
+    private record CatchUpJson(String stage, long done, long total) {
+        CatchUpJson(CatchUpProgress progress) {
+            this(progress.stage().name().toLowerCase(Locale.ROOT), progress.done(), progress.total());
+        }
+    }
 
     private record RoundTripJson(int peer, long micros) {}
 
@@ -299,7 +307,8 @@ public final class StatusCommand implements Callable<Integer> {
                                 own.roundTrips().entrySet().stream()
                                         .map(each -> new RoundTripJson(
                                                 each.getKey(), TimeUnit.MICROSECONDS.convert(each.getValue())))
-                                        .toList())),
+                                        .toList(),
+                                own.catchUp().map(CatchUpJson::new))),
                 replica.problem());
     }
 

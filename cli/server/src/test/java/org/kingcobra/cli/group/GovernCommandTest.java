@@ -43,7 +43,8 @@ class GovernCommandTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 Map.of(),
-                Split.Trace.NONE);
+                Split.Trace.NONE,
+                Optional.empty());
         return new GroupStatus.MemberStatus(
                 id,
                 Identities.generate().id(),

@@ -2,6 +2,7 @@ package org.kingcobra.cli.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.CatchUpProgress;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
@@ -29,6 +31,7 @@ class StatusAdviceTest {
     private final List<GroupStatus.MemberStatus> replicas = new ArrayList<>();
     private List<Integer> distrusted = List.of();
     private long missingBatches;
+    private Optional<CatchUpProgress> catchUp = Optional.empty();
 
     private void add(int count, Health health, Digest historyId, Digest head, Integer... foreignPeers) {
         for (int i = 0; i < count; i++) {
@@ -51,7 +54,8 @@ class StatusAdviceTest {
                             new TreeMap<>(),
                             new TreeMap<>(),
                             Map.of(),
-                            Split.Trace.NONE)));
+                            Split.Trace.NONE,
+                            catchUp)));
         }
     }
 
@@ -83,6 +87,20 @@ class StatusAdviceTest {
         add(2, Health.READY, ONE, OTHER);
 
         assertFinds("differ from batch 7", "[0, 1] against [2, 3]");
+    }
+
+    @Test
+    void theProgressOfACatchUpReplacesTheRemedyUnlessTheReplicaIsStuck() {
+        add(2, Health.READY, ONE, ONE);
+        catchUp = Optional.of(new CatchUpProgress(CatchUpProgress.Stage.DOWNLOAD, 512L << 20, 4L << 30));
+        add(1, Health.STUCK, ONE, ONE);
+        add(1, Health.NOT_VOTING, ONE, ONE);
+
+        assertLinesMatch(
+                List.of(
+                        "replica 2: its event loop has stalled .*",
+                        "replica 3: downloading a snapshot, 512 of about 4,096 MiB. Wait, .*"),
+                new StatusAdvice(new GroupStatus(replicas), Optional.of(ONE)).lines());
     }
 
     @Test

@@ -1,0 +1,104 @@
+package org.kingcobra.bft.internal.remote;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.CatchUpProgress;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.ReplicaMetrics.Level;
+import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.StateMachine;
+import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
+
+class CatchUpProgressIT {
+    private static final GroupConfig.Rules FREQUENT_CHECKPOINTS =
+            new GroupConfig.Rules(8, 16, 8192, 256 << 10, 64 << 10, 400, 1 << 20, 1280);
+
+    private static final class Counter implements StateMachine {
+        private final Runnable onInstall;
+        private long count;
+
+        Counter(Runnable onInstall) {
+            this.onInstall = onInstall;
+        }
+
+        @Override
+        public Reply apply(Ordered command) {
+            count++;
+            return Reply.DONE;
+        }
+
+        @Override
+        public ByteString snapshot() {
+            return ByteString.copyFromUtf8(Long.toString(count));
+        }
+
+        @Override
+        public void restore(ByteString snapshot) {
+            count = Long.parseLong(snapshot.toStringUtf8());
+            if (count > 0) {
+                onInstall.run();
+            }
+        }
+    }
+
+    @Test
+    void theStatusAndTheMetricsShowAnInstallThatBlocksTheReplica(@TempDir Path folder) throws Exception {
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        Runnable slowInstall = () -> {
+            begun.complete(true);
+            mayEnd.join();
+        };
+        try (var group = new LoopbackGroup(GroupConfig.create(folder, FreeAddresses.of(4), FREQUENT_CHECKPOINTS))) {
+            for (int id = 0; id < 3; id++) {
+                group.join(id, ReplicaOptions.DEFAULT, Mount.of(() -> new Counter(() -> {})));
+            }
+            Client client = group.awaitReady().client(group.config.identity(GroupConfig.AUTHORITY));
+            for (int i = 0; i < 40; i++) {
+                client.execute("add");
+            }
+
+            ReplicaMetrics late = group.join(3, ReplicaOptions.DEFAULT, Mount.of(() -> new Counter(slowInstall)))
+                    .metrics();
+            try {
+                begun.get(LoopbackGroup.WAIT.toSeconds(), TimeUnit.SECONDS);
+                long bytes = late.level(Level.TRANSFER_FETCHED_BYTES);
+                assertTrue(bytes > 0);
+                assertEquals(
+                        Optional.of(new CatchUpProgress(CatchUpProgress.Stage.INSTALL, bytes, bytes)),
+                        progressOfLateReplica(group));
+            } finally {
+                mayEnd.complete(true);
+            }
+
+            group.awaitReady();
+            await().atMost(LoopbackGroup.WAIT)
+                    .until(() -> progressOfLateReplica(group).isEmpty());
+        }
+    }
+
+    private static Optional<CatchUpProgress> progressOfLateReplica(LoopbackGroup group) throws InterruptedException {
+        return Clients.status(group.config, LoopbackGroup.WAIT)
+                .replicas()
+                .get(3)
+                .report()
+                .orElseThrow()
+                .catchUp();
+    }
+}
