@@ -23,12 +23,15 @@ import org.kingcobra.bft.model.Invariants;
  *       whose newer runs are together as large as an older one. Ranges with the most runs come first.
  *   <li>It merges each buffer with the runs that are no larger than all newer data. So sizes grow about twofold from run to run.
  *   <li>A merge of all runs also drops removed keys, splits a large range, and joins a small one with its neighbour.
+ *   <li>After many removals in a range, it reads the range. It merges all runs only if the tombstones lie close together,
+ *       because a cursor would then pass many of them for one entry. Scattered ones stay until a third is obsolete.
  *   <li>Each merge spends <i>credit</i>. Without credit, a buffer just becomes a further run, which a later batch merges.
  * </ol>
  *
  * <p><b>Invariants.</b> No map gains or loses an entry. Each choice follows from the replicated state alone, so a replica that has
  * restored that state does the same. The credit of each batch is half the budget of all buffers, plus eight times the flushed bytes. The last
- * merge may overdraw it by two ranges, and a range without runs needs none.
+ * merge may overdraw it by two ranges, and a range without runs needs none. Reading ranges for their tombstones has
+ * an equal credit of its own.
  *
  * <p><b>Threads.</b> The thread that executes batches calls it, when no change can be undone any more.
  */
@@ -42,6 +45,7 @@ public final class Compaction {
 
     private final RunSizes sizes;
     private long creditBytes;
+    private long scanCreditBytes;
     private long writtenBytes;
 
     private Compaction(RunSizes sizes) {
@@ -73,7 +77,7 @@ public final class Compaction {
         }
         excess += excess > 0 ? sizes.allBuffersBytesMax() / HEADROOM_PARTS : 0;
         List<Job> jobs = new ArrayList<>();
-        for (Job each : largestBuffersFirst(maps, excess > 0)) {
+        for (Job each : largestBuffersFirst(maps, excess)) {
             if (each.mustFlush || excess > 0) {
                 excess -= each.range.bufferHeapBytes();
                 creditBytes += MERGED_PER_FLUSHED * each.range.bufferBytes();
@@ -83,19 +87,17 @@ public final class Compaction {
             }
         }
         jobs.sort(Comparator.comparingInt(job -> -job.range.runs.size()));
+        scanCreditBytes = creditBytes;
         return jobs;
     }
 
-    private List<Job> largestBuffersFirst(List<RunMap> maps, boolean wantsAll) {
+    private List<Job> largestBuffersFirst(List<RunMap> maps, long excessBytes) {
         List<Job> found = new ArrayList<>();
         for (RunMap map : maps) {
-            if (map.isUnsettled || wantsAll) {
-                map.isUnsettled = false;
-                for (KeyRange range : map.ranges.values()) {
-                    boolean isFull = range.bufferHeapBytes() > sizes.bufferBytesMax();
-                    if (wantsAll || isFull || needsMerge(map, range)) {
-                        found.add(new Job(map, range, isFull));
-                    }
+            for (KeyRange range : map.candidates.take(excessBytes)) {
+                boolean isFull = range.bufferHeapBytes() > sizes.bufferBytesMax();
+                if (excessBytes > 0 || isFull || needsMerge(map, range)) {
+                    found.add(new Job(map, range, isFull));
                 }
             }
         }
@@ -109,6 +111,7 @@ public final class Compaction {
                         || range.isStale()
                         || isSmall(map, range)
                         || isWasteful(range)
+                        || range.live().gaps() >= sizes.gapsMax()
                         || outgrownRuns(range, 0) > 0);
     }
 
@@ -116,10 +119,24 @@ public final class Compaction {
         return map.ranges.size() > 1 && range.live().bytes() < sizes.rangeBytesMin();
     }
 
-    /** Whether a third of the range is obsolete, or a cursor may meet many tombstones in it. */
+    /** Whether a third of the range is obsolete. */
     private boolean isWasteful(KeyRange range) {
-        return range.bytesUpTo(range.runs.size()) > range.live().bytes() * 3 / 2 + sizes.slackBytes()
-                || range.live().gaps() >= sizes.gapsMax();
+        return range.bytesUpTo(range.runs.size()) > range.live().bytes() * 3 / 2 + sizes.slackBytes();
+    }
+
+    /** On many removals: count how close their tombstones lie. If few are close, let the range go on with that count. */
+    private boolean hasDenseTombstones(RunMap map, KeyRange range) {
+        if (range.live().gaps() < sizes.gapsMax()) {
+            return false;
+        } else if (scanCreditBytes <= 0) {
+            map.candidates.add(range);
+            return false;
+        }
+        scanCreditBytes -= range.bytesUpTo(range.runs.size());
+        int dense = (sizes.gapsMax() + 1) / 2;
+        int most = range.mostTombstonesAmong(sizes.gapsMax(), dense);
+        map.setGaps(range, most);
+        return most >= dense;
     }
 
     /** The runs up to the last one that is no larger than all newer data. Sizes then double, so a range has few runs. */
@@ -143,16 +160,19 @@ public final class Compaction {
         if (range.live().count() == 0) {
             map.replace(List.of(range), List.of());
         } else if (creditBytes <= 0 && !range.runs.isEmpty()) {
-            map.isUnsettled = true;
+            map.candidates.add(range);
             if (job.mustFlush) {
                 mergeNewest(map, range, 0);
             }
         } else if (isSmall(map, range)) {
             KeyRange next = map.neighbour(range, 1);
             rewrite(map, List.of(range, next != null ? next : requireNonNull(map.neighbour(range, -1))));
-        } else if (outgrown == range.runs.size() || range.isStale() || isWasteful(range)) {
+        } else if (outgrown == range.runs.size()
+                || range.isStale()
+                || isWasteful(range)
+                || hasDenseTombstones(map, range)) {
             rewrite(map, List.of(range));
-        } else {
+        } else if (job.mustFlush || outgrownRuns(range, 0) > 0) {
             mergeNewest(map, range, outgrown);
         }
     }

@@ -39,7 +39,8 @@ final class KeyRange {
     /**
      * The entries that readers see. A cursor begins at the first or last key, so a queue never walks over its tombstones.
      *
-     * @param gaps the tombstones that were written between these keys
+     * @param gaps at least the most tombstones among any {@link RunSizes#gapsMax} consecutive keys between these two.
+     *     Each removal adds one, and {@link Compaction} counts them anew
      */
     record Live(int count, long bytes, SortKey first, SortKey last, int gaps) {
         static final Live NONE = new Live(0, 0, SortKey.EMPTY, SortKey.EMPTY, 0);
@@ -97,6 +98,11 @@ final class KeyRange {
 
     Live live() {
         return live;
+    }
+
+    void setGaps(int gaps) {
+        live = new Live(live.count, live.bytes, live.first, live.last, gaps);
+        head = null;
     }
 
     /** Whether an erasure waits for this range to be written anew. */
@@ -172,6 +178,25 @@ final class KeyRange {
         cursors.add(new SortedRun.Cursor(new Block(encodedBuffer())));
         runs.subList(0, runCount).forEach(run -> cursors.add(run.seek(SortKey.EMPTY, 1)));
         return cursors;
+    }
+
+    /** The most tombstones among a number of consecutive keys, between the first and the last entry. It stops counting at a limit. */
+    int mostTombstonesAmong(int keys, int limit) {
+        boolean[] window = new boolean[keys];
+        int oldest = 0;
+        int count = 0;
+        int most = 0;
+        MergedRuns merged = new MergedRuns(cursors(runs.size()), 1);
+        for (SortedRun.Cursor at = merged.current(); at != null && most < limit; at = merged.step()) {
+            boolean isGap = at.block.isTombstone(at.entry)
+                    && at.block.compare(at.entry, live.first) > 0
+                    && at.block.compare(at.entry, live.last) < 0;
+            count += (isGap ? 1 : 0) - (window[oldest] ? 1 : 0);
+            window[oldest] = isGap;
+            oldest = (oldest + 1) % keys;
+            most = Math.max(most, count);
+        }
+        return most;
     }
 
     private byte[] encodedBuffer() {

@@ -43,8 +43,7 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
     /** By their lower bounds. There is always one. */
     final TreeMap<SortKey, KeyRange> ranges = new TreeMap<>();
 
-    /** Whether a range may need a flush or a merge. It only spares the search, so it need not be agreed. */
-    boolean isUnsettled;
+    final RangeCandidates candidates = new RangeCandidates();
 
     /** It differs between replicas, so it is compared only within one command. */
     long insertions;
@@ -151,7 +150,13 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         size += sign * range.live().count();
         bufferHeapBytes += sign * range.bufferHeapBytes();
         pages = null;
-        isUnsettled = true;
+        candidates.add(range);
+    }
+
+    /** Between two batches: replaces a range's {@link Live#gaps}. */
+    void setGaps(KeyRange range, int gaps) {
+        range.setGaps(gaps);
+        pages = null;
     }
 
     KeyRange rangeOf(SortKey key) {
@@ -175,6 +180,7 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
                     .filter(run -> made.stream().noneMatch(next -> next.runs.contains(run)))
                     .forEach(run -> run.pages().forEach(journal.blockCache()::evict));
             count(range, -1);
+            candidates.remove(range);
         }
         for (KeyRange range : made) {
             ranges.put(range.lower, range);
@@ -203,11 +209,10 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
     public void markStale() {
         for (KeyRange range : ranges.values()) {
             if (range.runs.size() + (range.buffer.isEmpty() ? 0 : 1) > 1) {
-                range.setStale(true);
+                candidates.add(range.setStale(true));
             }
         }
         pages = null;
-        isUnsettled = true;
     }
 
     /** Whether a range that {@link #markStale} has found still awaits its rewrite. */

@@ -39,7 +39,7 @@ record RunSizes(int pageBytes) {
         return bufferBytesMax() / 8;
     }
 
-    /** A range is rewritten after this many removals between its ends: 512. */
+    /** A cursor passes fewer tombstones in a row between the ends of a range, once compaction has caught up: 512. */
     int gapsMax() {
         return pageBytes / 128;
     }

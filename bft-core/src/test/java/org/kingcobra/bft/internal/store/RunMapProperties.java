@@ -33,6 +33,7 @@ import org.kingcobra.bft.state.Page;
 class RunMapProperties {
     private static final int PAGE_BYTES = 1024;
     private static final RunSizes SIZES = new RunSizes(PAGE_BYTES);
+    private static final ByteString SMALL = ByteString.copyFrom(new byte[100]);
     private static final byte[] LETTERS = {0, 1, 0x7F, (byte) 0x80, (byte) 200, -1};
 
     private static final class Copy {
@@ -171,7 +172,7 @@ class RunMapProperties {
             }
         }
         assertEquals(
-                "52785b9a 943ecf4e 4 12607023",
+                "52785b9a 57b123f5 4 13166212",
                 small.map.root().abbreviated() + " " + large.root().abbreviated() + " " + large.ranges.size() + " "
                         + (Long.MAX_VALUE - journal.work().stepsLeft()));
     }
@@ -189,6 +190,65 @@ class RunMapProperties {
             copy.endBatch();
             assertEquals(2, copy.read(KeyBounds.ALL, /* isReversed= */ true).size());
         }
+    }
+
+    private static RunMap filled(Journal journal, int entries) {
+        RunMap map = new RunMap("test", journal);
+        IntStream.range(0, entries).forEach(i -> map.write(SortKey.of(i), null, SMALL));
+        endBatch(map, journal);
+        return map;
+    }
+
+    private static long endBatch(RunMap map, Journal journal) {
+        journal.commit();
+        return Compaction.afterBatch(List.of(map), journal.pageBytes());
+    }
+
+    @Example
+    void scatteredRemovalsWriteLessThanTheirRange() {
+        Journal journal = new Journal();
+        RunMap map = filled(journal, 16_000);
+        long writtenBytes = 0;
+        for (int first = 0; first < 10; first++) {
+            for (int i = first; i < 16_000; i += 50) {
+                map.write(SortKey.of(i), SMALL, null);
+            }
+            writtenBytes += endBatch(map, journal);
+        }
+        assertTrue(writtenBytes < 16_000 * SMALL.size(), writtenBytes + " bytes");
+    }
+
+    /** Scattered removals come first, and later ones close the spaces between them. */
+    @Example
+    void aCursorPassesFewTombstonesInARowAndPaysForEach() {
+        Journal journal = new Journal();
+        RunMap map = filled(journal, 16_000);
+        int gapsMax = new RunSizes(Journal.PAGE_BYTES).gapsMax();
+        for (int first = 1; first <= 10; first++) {
+            for (int i = first; i <= 3_000; i += 10) {
+                map.write(SortKey.of(i), SMALL, null);
+            }
+            endBatch(map, journal);
+            KeyRange range = map.ranges.firstEntry().getValue();
+            int most = range.mostTombstonesAmong(gapsMax, Integer.MAX_VALUE);
+            assertTrue(most <= range.live().gaps() && range.live().gaps() < gapsMax, most + " in " + range.live());
+        }
+        IntStream.rangeClosed(3_001, 3_400).forEach(i -> map.write(SortKey.of(i), SMALL, null));
+        KeyBounds afterFirst = KeyBounds.from(SortKey.of(1));
+        journal.work().start(0);
+        map.entries(afterFirst, /* isReversed= */ false).next();
+        assertTrue(-journal.work().stepsLeft() >= 2 * 400 + 400 * SMALL.size() / 32);
+    }
+
+    @Example
+    void aBatchLooksOnlyAtTheRangesThatHaveChanged() {
+        Journal journal = new Journal(PAGE_BYTES);
+        RunMap map = filled(journal, 2_000);
+        endBatch(map, journal);
+        assertTrue(map.ranges.size() > 40);
+        map.write(SortKey.of(700), SMALL, null);
+        assertEquals(List.of(map.rangeOf(SortKey.of(700))), List.copyOf(map.candidates.take(0)));
+        assertEquals(List.of(map.rangeOf(SortKey.of(700))), List.copyOf(map.candidates.take(Long.MAX_VALUE)));
     }
 
     @Example
