@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.log;
 
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.FileInputStream;
@@ -293,6 +294,7 @@ final class ReplicaFolder implements Closeable {
      * faster if the size stays the same. One thread writes, and any thread may read the allocated size.
      */
     static final class GrowingFile {
+        private static final int READ_BYTES = 64 << 10;
         private static final int AHEAD_BYTES_MIN = 64 << 10;
         private static final int AHEAD_BYTES_MAX = 1 << 20;
         private static final ByteBuffer ZEROS =
@@ -367,7 +369,12 @@ final class ReplicaFolder implements Closeable {
         ByteString read(long bytes) {
             try (InputStream in = FileDescriptors.open(
                     path, () -> new FileInputStream(path.toFile()))) { // An interrupt would close a channel.
-                return ByteString.copyFrom(in.readNBytes((int) Math.min(bytes, Integer.MAX_VALUE)));
+                byte[] all = new byte[(int) Math.min(bytes, Integer.MAX_VALUE)];
+                int size = 0;
+                for (int read = 1; read > 0 && size < all.length; size += read) { // The JDK copies each read once more.
+                    read = in.readNBytes(all, size, Math.min(READ_BYTES, all.length - size));
+                }
+                return UnsafeByteOperations.unsafeWrap(all, 0, size);
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read " + path + ": " + e.getMessage(), e);
             }
