@@ -1,8 +1,8 @@
 package org.kingcobra.court;
 
-import java.time.Duration;
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.court.CourtSettings.CaseTerms;
 import org.kingcobra.request.RequestId;
 
 /**
@@ -10,7 +10,6 @@ import org.kingcobra.request.RequestId;
  *
  * @param request the disputed request of the market, whose warranty pays the seller's fees
  * @param commitment the claimant's commitment to its nonce, if it has sent one already
- * @param responseTime the least time for each step; the court's own time applies if it is longer
+ * @param terms those of the order for a request of the market, and otherwise the current ones
  */
-record Claim(
-        long number, Matter matter, Optional<RequestId> request, Optional<Digest> commitment, Duration responseTime) {}
+record Claim(long number, Matter matter, Optional<RequestId> request, Optional<Digest> commitment, CaseTerms terms) {}

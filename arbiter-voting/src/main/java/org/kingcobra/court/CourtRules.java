@@ -11,8 +11,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.request.MarketLimits;
 
 /**
- * The settings of a {@link Court}. They are part of the group's configuration, so they are identical on all replicas
- * and never change.
+ * The settings of a {@link Court}. They are part of the group's configuration, so they are identical on all replicas.
+ * The bond, the fee and the response time are the first values of the group settings {@code bond}, {@code feePerSeat} and
+ * {@code responseSeconds}. Members, orders and cases keep the values with which they began. The other rules never change.
  *
  * @param authority the key that enrols arbiters and lifts sentences, or {@link ClientId#AUTHORITY} for the group's
  *     authority. The court acts on sensor alarms only from sensor sets (channels) that this authority owns
@@ -57,7 +58,7 @@ public record CourtRules(
     /** The longest time frame of an order, and the longest dispute window. */
     private static final Duration TRADE_MAX = Duration.of(2 * MarketLimits.TIME_FRAME_MICROS_MAX, ChronoUnit.MICROS);
 
-    private static final long AMOUNT_MAX = 1L << 40;
+    static final long AMOUNT_MAX = 1L << 40;
 
     /**
      * Checks the values.
@@ -84,10 +85,11 @@ public record CourtRules(
     }
 
     static void checkResponseTime(Duration time) {
-        checkArgument(
-                time.compareTo(RESPONSE_TIME_MIN) >= 0 && time.compareTo(RESPONSE_TIME_MAX) <= 0,
-                "expected a response time from a millisecond to 30 days, got %s",
-                time);
+        checkArgument(isResponseTime(time), "expected a response time from a millisecond to 30 days, got %s", time);
+    }
+
+    static boolean isResponseTime(Duration time) {
+        return time.compareTo(RESPONSE_TIME_MIN) >= 0 && time.compareTo(RESPONSE_TIME_MAX) <= 0;
     }
 
     /** No case with this time for each step lasts as long as the result. */

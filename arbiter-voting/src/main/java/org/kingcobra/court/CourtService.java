@@ -32,7 +32,7 @@ public final class CourtService implements StandingRegistry, MarketCourt {
     /** A record takes about ten look-ups, and most of them find nothing. The kit charges too little for those. */
     private static final int STEPS_PER_RECORD = 768;
 
-    private final CourtRules rules;
+    private final CourtSettings settings;
     private final Treasury treasury;
     private final Members members;
     private final Availabilities availabilities;
@@ -44,7 +44,7 @@ public final class CourtService implements StandingRegistry, MarketCourt {
     private final TrackRecords records;
 
     CourtService(Definition service, CourtRules rules, Court.Capacity capacity) {
-        this.rules = service.setting("rules", rules);
+        settings = new CourtSettings(service, service.setting("rules", rules));
         service.setting("limits", capacity);
         // The CourtLimits and the buyers' quotas in the market bound the maps. A quota here could prevent a defence.
         service.capacity(Long.MAX_VALUE);
@@ -52,21 +52,21 @@ public final class CourtService implements StandingRegistry, MarketCourt {
                 CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL, CourtStatus.NOT_ENOUGH_ARBITERS);
         service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);
         treasury = new Treasury(service);
-        members = new Members(service, rules, treasury, capacity);
+        members = new Members(service, settings, treasury, capacity);
         availabilities = new Availabilities(service, members);
         warranties = new Warranties(service, members);
         verdicts = new Verdicts(service, rules.authority(), members, treasury, warranties);
         records = new TrackRecords(service, members, verdicts);
         scores = new Scores(service, verdicts::alarm);
-        fees = new Fees(service, rules.feePerSeat(), treasury);
+        fees = new Fees(service, treasury);
         notes = new PriceNotes(service, members);
 
         TradeSamples samples = new TradeSamples(service, members);
         DisputeWindows windows = new DisputeWindows(service, availabilities, scores, warranties, samples);
         TradeDisputes trades = new TradeDisputes(service, windows, samples, records, fees);
         ServiceDisputes disputes = new ServiceDisputes(service, members, records, fees, capacity.disputes());
-        var unusedProcedure =
-                new Procedure(service, rules, new Procedure.Parts(members, verdicts, fees, trades, disputes));
+        var unusedProcedure = new Procedure(
+                service, rules.assumptions(), new Procedure.Parts(members, verdicts, fees, trades, disputes));
         var unusedDeclines = new DeclineNotes(service, members, notes);
         var unusedCitations = new Citations(service, members);
         var unusedTree = new ReportingLines(service, members, availabilities);
@@ -83,7 +83,7 @@ public final class CourtService implements StandingRegistry, MarketCourt {
     }
 
     private void declareQueries(Definition service) {
-        service.query(LookUpRules.class, query -> rules);
+        service.query(LookUpRules.class, query -> settings.rules());
         Function<ClientId, MemberRecord> chargedRecord = key -> {
             service.spend(STEPS_PER_RECORD);
             return record(key);
@@ -149,8 +149,9 @@ public final class CourtService implements StandingRegistry, MarketCourt {
 
     /** A key that governs the group alone needs no proposal for its channels. */
     private boolean actsAsAuthority(ClientId key, Invocation call) {
-        return key.equals(rules.authority())
-                || (rules.authority().equals(ClientId.AUTHORITY)
+        ClientId authority = settings.founding().authority();
+        return key.equals(authority)
+                || (authority.equals(ClientId.AUTHORITY)
                         && call.context()
                                 .configurations()
                                 .flatMap(chain -> chain.newest().authority())
@@ -170,12 +171,12 @@ public final class CourtService implements StandingRegistry, MarketCourt {
 
     @Override
     public long disputeFee() {
-        return CourtRules.SEATS * rules.feePerSeat();
+        return CourtRules.SEATS * settings.terms().feePerSeat();
     }
 
     @Override
     public Duration maxCaseDuration() {
-        return CourtRules.maxCaseDuration(rules.responseTime());
+        return CourtRules.maxCaseDuration(settings.terms().responseTime());
     }
 
     @Override

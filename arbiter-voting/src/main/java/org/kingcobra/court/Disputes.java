@@ -177,7 +177,8 @@ public final class Disputes<K> {
 
     /**
      * Returns the longest time from {@link #open} until the handler runs. Add it to the timeout of an escrow that the
-     * verdict settles. The bound also holds across an outage of the group.
+     * verdict settles. The bound also holds across an outage of the group. It holds for a case that is opened before the
+     * authority raises the court's {@code responseSeconds} above this service's own response time.
      *
      * @param call the current invocation
      * @return eight response times, and a week for outages

@@ -24,20 +24,22 @@ final class Fees {
         static final Deposit NONE = new Deposit(0, 0);
     }
 
-    private final long feePerSeat;
-
     private final Treasury treasury;
     private final ServiceMap<Payer, Deposit> deposits;
 
-    Fees(Definition service, long feePerSeat, Treasury treasury) {
-        this.feePerSeat = feePerSeat;
+    /** By the number of each open case. */
+    private final ServiceMap<Long, Long> feesPerSeat;
+
+    Fees(Definition service, Treasury treasury) {
 
         this.treasury = treasury;
         deposits = service.map("fees", Payer.class, Deposit.class);
+        feesPerSeat = service.map("fees-per-seat", Long.class, Long.class);
     }
 
     /** Takes the claimant's fee for the first panel. The buyer of a reply has it in escrow already. */
-    void collectFirst(CourtCase open, Invocation call) {
+    void collectFirst(CourtCase open, long feePerSeat, Invocation call) {
+        feesPerSeat.put(open.number(), feePerSeat);
         if (open.matter().reply().isPresent()) {
             RequestService.payFee(open.request().orElseThrow(), call);
             addPaid(open, CourtRules.SEATS, call.client());
@@ -48,7 +50,7 @@ final class Fees {
 
     /** Takes a fee from the party that is the command's client. */
     void collect(CourtCase open, int seats, Invocation call) {
-        treasury.collect(feePerSeat * seats, "fee for case " + open.number(), call);
+        treasury.collect(fee(open, seats), "fee for case " + open.number(), call);
         addPaid(open, seats, call.client());
     }
 
@@ -56,7 +58,7 @@ final class Fees {
         deposits.update(
                 new Payer(open.number(), party),
                 Deposit.NONE,
-                old -> new Deposit(old.paid + feePerSeat * seats, old.credit));
+                old -> new Deposit(old.paid + fee(open, seats), old.credit));
     }
 
     /** The accused owes these fees only out of a warranty that it loses, so it can always afford to contest. */
@@ -64,7 +66,7 @@ final class Fees {
         deposits.update(
                 new Payer(open.number(), open.matter().accused()),
                 Deposit.NONE,
-                old -> new Deposit(old.paid, old.credit + feePerSeat * seats));
+                old -> new Deposit(old.paid, old.credit + fee(open, seats)));
     }
 
     /**
@@ -85,6 +87,11 @@ final class Fees {
         }
         refund(open, matter.claimant(), call);
         refund(open, matter.accused(), call);
+        feesPerSeat.remove(open.number());
+    }
+
+    private long fee(CourtCase open, int seats) {
+        return feesPerSeat.get(open.number()).orElseThrow() * seats;
     }
 
     /**
@@ -93,7 +100,7 @@ final class Fees {
      */
     private long takeShortfall(CourtCase open, long warranty) {
         long paid = deposits.getOrDefault(new Payer(open.number(), open.matter().accused()), Deposit.NONE).paid;
-        long lack = Math.max(0, feePerSeat * CourtRules.SEATS - warranty - paid);
+        long lack = Math.max(0, fee(open, CourtRules.SEATS) - warranty - paid);
         deposits.update(
                 new Payer(open.number(), open.matter().claimant()),
                 Deposit.NONE,

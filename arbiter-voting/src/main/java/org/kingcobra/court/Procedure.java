@@ -42,19 +42,19 @@ final class Procedure {
     /** The parts of the court that a case touches. */
     record Parts(Members members, Verdicts verdicts, Fees fees, TradeDisputes trades, ServiceDisputes services) {}
 
-    private final CourtRules rules;
+    private final PanelAssumptions assumptions;
     private final Parts court;
     private final CaseList cases;
     private final Fees fees;
     private final Panels panels;
     private final ServiceMap<Long, Done> appealsIfAbsent;
 
-    Procedure(Definition service, CourtRules rules, Parts court) {
-        this.rules = rules;
+    Procedure(Definition service, PanelAssumptions assumptions, Parts court) {
+        this.assumptions = assumptions;
         this.court = court;
         this.fees = court.fees;
         cases = new CaseList(service);
-        panels = new Panels(service, rules.assumptions(), court.members);
+        panels = new Panels(service, assumptions, court.members);
         appealsIfAbsent = service.map("appeals-if-absent", Long.class, Done.class);
         service.command(Dispute.class, (dispute, call) -> open(court.trades.claim(dispute, call), call));
         service.onlyForServices(CourtStatus.ONLY_FOR_SERVICES)
@@ -72,8 +72,8 @@ final class Procedure {
     private long open(Claim claim, Invocation call) {
         call.require(
                 panels.rollSize(claim.matter()) > 0, CourtStatus.NOT_ENOUGH_ARBITERS, CourtReason.NO_ARBITER.with());
-        CourtCase open = CourtCase.of(claim, rules.responseTimeFor(claim.responseTime()), call.now());
-        fees.collectFirst(open, call);
+        CourtCase open = CourtCase.of(claim, claim.terms().responseTime(), call.now());
+        fees.collectFirst(open, claim.terms().feePerSeat(), call);
         cases.begin(open, Phase.ANSWER, call);
         return open.number();
     }
@@ -238,7 +238,7 @@ final class Procedure {
         cases.remove(open.number(), call);
 
         Verdict.Decision decision =
-                new Verdict.Decision(matter, open.request(), outcome, open.lot(), open.panels(), rules.assumptions());
+                new Verdict.Decision(matter, open.request(), outcome, open.lot(), open.panels(), assumptions);
         Verdict verdict = new Verdict(
                 open.number(),
                 call.now(),

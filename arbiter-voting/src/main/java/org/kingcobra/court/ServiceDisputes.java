@@ -6,6 +6,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.court.CourtSettings.CaseTerms;
 
 /**
  * Turns a service's dispute into a {@link Claim}, and delivers its verdict to {@link Disputes}.
@@ -66,7 +67,9 @@ final class ServiceDisputes {
                 Optional.empty(),
                 ask.evidence(),
                 Optional.empty());
-        return new Claim(number, matter, Optional.empty(), Optional.empty(), ask.responseTime());
+        CourtRules rules = members.rules();
+        CaseTerms terms = new CaseTerms(rules.feePerSeat(), rules.responseTimeFor(ask.responseTime()));
+        return new Claim(number, matter, Optional.empty(), Optional.empty(), terms);
     }
 
     void settle(CourtCase open, Verdict verdict, Invocation call) {

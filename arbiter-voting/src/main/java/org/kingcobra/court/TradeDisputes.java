@@ -1,6 +1,5 @@
 package org.kingcobra.court;
 
-import java.time.Duration;
 import java.util.Optional;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -29,7 +28,12 @@ final class TradeDisputes {
         DisputeWindows.Window window = windows.takeAsBuyer(dispute.request(), call);
         long number = call.nextId();
         trades.put(number, window.trade());
-        return new Claim(number, window.matter(), Optional.of(dispute.request()), dispute.commitment(), Duration.ZERO);
+        return new Claim(
+                number,
+                window.matter(),
+                Optional.of(dispute.request()),
+                dispute.commitment(),
+                window.trade().terms());
     }
 
     void settle(CourtCase open, Outcome outcome, Invocation call) {

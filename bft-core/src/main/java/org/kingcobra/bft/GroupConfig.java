@@ -82,7 +82,8 @@ public record GroupConfig(
      * @param batchEnvelopesMax the maximum number of envelopes (signed client messages) in a batch
      * @param envelopeBytesMax the maximum size of an envelope, in bytes
      * @param storedMebibytesMax the total storage, in MiB, for the maps, retained events and request ids of all
-     *     services. It is ten times a replica's heap, or an eighth of the heap in an in-memory group
+     *     services. It is ten times a replica's heap, or an eighth of the heap in an in-memory group. It is only the
+     *     first value of the group setting with this name, which can grow
      */
     public record Rules(
             int window,

@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.Usage;
  * {@code org.kingcobra.bft.metrics.ReplicaMeters} binds them to Micrometer.
  */
 public interface ReplicaMetrics {
-    /** In {@link #storage}: all services together, within {@link GroupConfig.Rules#storedMebibytesMax}. */
+    /** In {@link #storage}: all services together, within the group setting {@code storedMebibytesMax}. */
     String ALL_SERVICES = "all services";
 
     /** In {@link #storage}: the file system of the replica's folder. */

@@ -3,8 +3,10 @@ package org.kingcobra.mac;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.GroupSetting;
 import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.internal.ledger.Participants;
 
 /**
@@ -13,18 +15,25 @@ import org.kingcobra.mac.internal.ledger.Participants;
  */
 final class Books {
     private final Participants participants;
+    private final GroupSetting<Long> cap;
+
+    /** Its cap is the one under which the last coin was minted. */
     private final ReplicatedCell<Supply> supply;
 
     /** The change of all balances minus the change of the total held, since the books last balanced. */
     private long drift;
 
-    Books(StateSpace state, Participants participants, long cap) {
+    Books(Definition service, Participants participants, long firstCap) {
+        cap = service.groupSetting("supplyCap", Long.toString(firstCap), ChangeSetting.wholeNumber(1, Long.MAX_VALUE));
         this.participants = participants;
-        supply = state.cell("supply", RecordCodec.of(Supply.class), new Supply(cap, 0, 0, 0, 0, 0));
+        supply = service.space().cell("supply", RecordCodec.of(Supply.class), new Supply(firstCap, 0, 0, 0, 0, 0));
     }
 
+    /** A cap below the existing value takes no coin away. It stops the mint, and applies as coins are retired. */
     Supply supply() {
-        return supply.get();
+        Supply last = supply.get();
+        long effectiveCap = Math.max(cap.get(), last.minted() - last.retired());
+        return new Supply(effectiveCap, last.minted(), last.held(), last.escrowed(), last.retired(), last.reaped());
     }
 
     void credit(int participant, long value) {
@@ -38,7 +47,7 @@ final class Books {
     }
 
     void mint(long value) {
-        Supply old = supply.get();
+        Supply old = supply();
         long minted = Math.addExact(old.minted(), value);
         set(new Supply(old.cap(), minted, old.held() + value, old.escrowed(), old.retired(), old.reaped()));
     }

@@ -28,9 +28,9 @@ enum LedgerReason implements Reason {
     LATEST_DEADLINE("expected a deadline of at most {0}"),
     ESCROW_VALUE("the escrow holds {0}"),
     NO_ROOM_FOR_COINS(
-            "the heap has no room for more coins: merge or retire small coins, or recover into a group with a larger heap"),
+            "the heap has no room for more coins: merge or retire small coins, or raise storedMebibytesMax with kingcobra govern set"),
     NO_ROOM_FOR_KEYS(
-            "the heap has no room for a new receiver of this account: pay a key that has had money or belongs to a party, or recover into a group with a larger heap"),
+            "the heap has no room for a new receiver of this account: pay a key that has had money or belongs to a party, or raise storedMebibytesMax with kingcobra govern set"),
     RECEIVER_KEY_OUTDATED("ask the receiver for its current key"),
     GRANT_MISSING("the service with tag {0} needs a Money.Grant to take another key's money"),
     KEY_NOT_REVOKED("the key is not revoked"),
@@ -40,7 +40,7 @@ enum LedgerReason implements Reason {
 
     // Minting
     PROOF_OF_WORK_DIGITS("expected proof of work of {0} digits for each coin"),
-    MINT_LIMIT("expected at most {0}"),
+    MINT_LIMIT("expected at most {0}: retire coins, or raise the cap with kingcobra govern set supplyCap=N"),
     PROOF_OF_WORK_REQUIRED("this ledger requires proof of work for each coin: send Mint"),
     AMOUNT_NOT_MINTABLE("the denominations make up only {0} in one command: mint that amount"),
 

@@ -71,7 +71,7 @@ final class LedgerState {
         arrivals = new Arrivals(coins, service);
         hops = new HopHistory(state);
         participants = new Participants(state);
-        books = new Books(state, participants, configuration.supplyCap());
+        books = new Books(service, participants, configuration.supplyCap());
         work = state.work();
         periodEnds = state.cell("period.ends", Codec.LONG, 0L);
         periodHop = state.cell("period.hop", Codec.LONG, 1L);

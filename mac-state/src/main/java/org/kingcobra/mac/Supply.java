@@ -6,7 +6,8 @@ import org.apiguardian.api.API;
  * The ledger's totals, in its unit of value. The minted value always equals the sum of the held, escrowed and retired
  * value.
  *
- * @param cap the most value that may be held or escrowed at a time
+ * @param cap the most value that may be held or escrowed at a time. It is the group setting {@code supplyCap}, or the
+ *     existing value while that is higher
  * @param minted all value that the mint has issued. Change counts as neither minted nor retired
  * @param held the value that participants can spend
  * @param escrowed the value that is locked in escrows

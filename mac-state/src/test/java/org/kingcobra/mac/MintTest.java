@@ -10,6 +10,7 @@ import static org.kingcobra.mac.Cast.spend;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Reap;
@@ -61,6 +62,29 @@ class MintTest {
     @Test
     void serialNumbersCannotBeSkipped() {
         cast.refused(LedgerStatus.SERIAL_NOT_NEXT, MINT, new Mint(10, 1, ALICE.id(), 5));
+    }
+
+    @Test
+    void aCapBelowTheSupplyStopsTheMintAndTakesNoCoin() {
+        Cast small = new Cast(ServiceHarness.with(Ledger.mount(new LedgerConfiguration(MINT.id(), 20, List.of(10L)))));
+        setSupplyCap(small, "30");
+        small.done(MINT, new Mint(10, 3, ALICE.id()));
+        setSupplyCap(small, "20");
+        assertEquals(new Supply(30, 30, 30, 0, 0, 0), small.ledger().supply());
+        assertEquals(List.of(), small.ledger().audit());
+        small.done(ALICE, Retire.of(List.of(spend(2, 0, ALICE))));
+        small.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new Mint(10, 1, ALICE.id()));
+        small.done(ALICE, Retire.of(List.of(spend(3, 0, ALICE))));
+        small.done(MINT, new Mint(10, 1, ALICE.id()));
+    }
+
+    private static void setSupplyCap(Cast cast, String cap) {
+        cast.harness
+                .execute(
+                        ServiceHarness.identity("replica 0"),
+                        CoreCommands.TAG,
+                        CoreCommands.changeSetting("supplyCap", cap))
+                .orThrow();
     }
 
     @Test

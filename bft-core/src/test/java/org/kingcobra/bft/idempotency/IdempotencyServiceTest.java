@@ -30,6 +30,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.idempotency.IdempotencyService.Withdraw;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
@@ -275,6 +276,51 @@ class IdempotencyServiceTest {
         group = ServiceHarness.with(
                 COUNTER, IdempotencyService.mount(Map.of(IdempotencyService.BUDGET_SETTING, "" + 2 * BUDGET_BYTES)));
         assertEquals(2 * expected, fill(ALICE), 8);
+    }
+
+    private Reply set(String name, long value) {
+        return group.execute(
+                ServiceHarness.identity("replica 0"),
+                CoreCommands.TAG,
+                CoreCommands.changeSetting(name, Long.toString(value)));
+    }
+
+    @Test
+    void aChangedBudgetAdmitsMoreOrFewerIdsAndDropsNone() {
+        counted("first");
+        int admitted = fill(ALICE);
+        set(IdempotencyService.BUDGET_SETTING, 2 * BUDGET_BYTES).orThrow();
+        assertEquals(admitted, fill(ALICE), 8);
+        set(IdempotencyService.BUDGET_SETTING, 1).orThrow();
+        assertEquals(0, fill(BOB));
+        assertEquals("1", counted("first"));
+        assertEquals(
+                "the service rejects this value: use a whole number from 1 to 315360000",
+                set(IdempotencyService.RETENTION_SETTING, 0).explanation());
+    }
+
+    @Test
+    void anIdKeepsItsRetentionAndDoesNotDelayTheExpiryOfLaterOnes() {
+        set(IdempotencyService.RETENTION_SETTING, Duration.ofHours(2).toSeconds())
+                .orThrow();
+        counted("long");
+        set(IdempotencyService.RETENTION_SETTING, RETENTION.toSeconds()).orThrow();
+        String first = counted("short");
+        fill(ALICE);
+        set(IdempotencyService.RETENTION_SETTING, Duration.ofDays(1).toSeconds())
+                .orThrow();
+        group = group.restoredCopy();
+
+        group.advance(Duration.ofHours(1));
+        counted("drops-the-expired-ids");
+        assertEquals("1", counted("long"));
+        assertNotEquals(first, counted("short"));
+
+        fill(ALICE);
+        group.advance(Duration.ofHours(2));
+        fill(BOB);
+        ExecuteOnce repeat = new ExecuteOnce("long", 1, ByteString.EMPTY, "", 1);
+        assertTrue(group.client(ALICE).submit(repeat).join().is(IdempotencyStatus.ID_TOO_OLD));
     }
 
     @Test

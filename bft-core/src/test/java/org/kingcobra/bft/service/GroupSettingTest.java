@@ -60,7 +60,12 @@ class GroupSettingTest {
         assertTrue(second.approve(second.proposals().get(0)).isDone());
         Client restored = group.restoredCopy().client("c");
         assertEquals(9, restored.call(new Show()));
-        assertEquals(List.of(new ChangeSetting.InForce("shop", "shop.max", "9")), ChangeSetting.active(restored));
+        assertEquals(
+                List.of(
+                        new ChangeSetting.InForce("idempotency", "requestIdBytes", "0"),
+                        new ChangeSetting.InForce("idempotency", "requestIdSeconds", "86400"),
+                        new ChangeSetting.InForce("shop", "shop.max", "9")),
+                ChangeSetting.active(restored));
     }
 
     @Test

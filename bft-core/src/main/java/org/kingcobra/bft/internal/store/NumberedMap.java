@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.store;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import java.util.Map;
@@ -39,18 +41,26 @@ public final class NumberedMap<V> {
         return decoded(first);
     }
 
-    public Optional<Map.Entry<Long, V>> first() {
-        return end(/* isReversed= */ false);
+    /** The entry with the lowest number from {@code from} to before {@code until}. */
+    public Optional<Map.Entry<Long, V>> firstIn(long from, long until) {
+        return endIn(from, until, /* isReversed= */ false);
     }
 
-    public Optional<Map.Entry<Long, V>> last() {
-        return end(/* isReversed= */ true);
+    /** The entry with the highest number from {@code from} to before {@code until}. */
+    public Optional<Map.Entry<Long, V>> lastIn(long from, long until) {
+        return endIn(from, until, /* isReversed= */ true);
     }
 
-    private Optional<Map.Entry<Long, V>> end(boolean isReversed) {
-        return size() == 0
-                ? Optional.empty()
-                : Optional.of(decoded(map.entries(KeyBounds.ALL, isReversed).next()));
+    private Optional<Map.Entry<Long, V>> endIn(long from, long until, boolean isReversed) {
+        KeyBounds range = new KeyBounds(SortKey.of(from), SortKey.of(until));
+        return Optional.ofNullable(Iterators.getNext(map.entries(range, isReversed), null))
+                .map(this::decoded);
+    }
+
+    /** Removes the entry with this number, which must exist. */
+    public void remove(long number) {
+        SortKey key = SortKey.of(number);
+        map.write(key, requireNonNull(map.get(key)), null);
     }
 
     /** The entries with greater numbers, ascending. */

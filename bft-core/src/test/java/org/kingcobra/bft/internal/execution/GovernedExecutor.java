@@ -43,6 +43,7 @@ final class GovernedExecutor {
 
     BatchExecutor executor;
     private final Genesis genesis;
+    private final ExecutionLimits limits;
     private long operation;
 
     GovernedExecutor() {
@@ -50,6 +51,11 @@ final class GovernedExecutor {
     }
 
     GovernedExecutor(Genesis genesis) {
+        this(genesis, new ExecutionLimits(WINDOW, 10));
+    }
+
+    GovernedExecutor(Genesis genesis, ExecutionLimits limits) {
+        this.limits = limits;
         this.genesis = genesis;
         this.executor = fresh();
     }
@@ -67,10 +73,7 @@ final class GovernedExecutor {
     private BatchExecutor fresh() {
         Mount deposits = new Mount(1, "deposits", space -> new Deposits(space.map("held", Codec.CLIENT, Codec.LONG)));
         return new BatchExecutor(
-                genesis,
-                new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()),
-                List.of(deposits),
-                new ExecutionLimits(WINDOW, 10));
+                genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), List.of(deposits), limits);
     }
 
     void transferState() throws MalformedStateException {

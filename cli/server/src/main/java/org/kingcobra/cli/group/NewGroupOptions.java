@@ -48,7 +48,7 @@ final class NewGroupOptions {
     @Option(
             names = "--heap-mb",
             paramLabel = "N",
-            description = "the Java heap size of the smallest replica, in MiB; the group's permanent limits are"
+            description = "the Java heap size of the smallest replica, in MiB; the group's first limits are"
                     + " derived from it (default: 2048)")
     private Optional<Integer> heapMegabytes = Optional.empty();
 

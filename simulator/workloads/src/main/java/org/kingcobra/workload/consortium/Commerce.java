@@ -142,7 +142,17 @@ final class Commerce {
             case 3, 4 -> merchants.send(bystander, new Money.Pay(anyKey(), random.below(100)));
             case 5 -> collect(anyKey());
             case 6 -> revokeForAWhile(trader);
+            case 7 -> changeCourtRule();
             default -> sales.step();
+        }
+    }
+
+    /** Members, orders and cases that exist must keep their terms. */
+    private void changeCourtRule() {
+        switch (random.below(3)) {
+            case 0 -> merchants.setCourtRule("bond", ModelPurses.LEAST_BOND / 2 * (1 + random.below(3)));
+            case 1 -> merchants.setCourtRule("feePerSeat", 1L + random.below(2));
+            default -> merchants.setCourtRule("responseSeconds", random.pick(List.of(1_800, 3_600, 7_200)));
         }
     }
 

@@ -26,6 +26,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
@@ -197,6 +198,13 @@ final class CommerceOracle {
             purses.collect(client, collect.formerKey(), state);
         } else if (request instanceof Join join) {
             purses.join(client, join);
+        } else if (request instanceof ChangeSetting change) {
+            (switch (change.name()) {
+                        case "bond" -> purses.leastBond;
+                        case "feePerSeat" -> market.feePerSeat;
+                        default -> market.responseSeconds;
+                    })
+                    .set(Long.parseLong(change.value()));
         } else if (request instanceof Dust dust) {
             purses.free.add(dust.receiver(), dust.cents());
         }

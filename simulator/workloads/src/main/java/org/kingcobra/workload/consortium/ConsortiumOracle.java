@@ -312,8 +312,11 @@ final class ConsortiumOracle {
         }
         if (operation.service() == CoreCommands.TAG) {
             AuthorityCommandProto command = CoreModel.parse(operation.payload()).getAuthority();
-            if (Personnel.handles(command.getRequest()) || commerce.judges(command.getRequest())) {
-                return given.is(CoreStatus.MALFORMED_COMMAND) ? given : parties.govern(command, call, () -> given);
+            boolean isLimit = SettingChecks.changesLimit(command.getRequest());
+            if (isLimit || Personnel.handles(command.getRequest()) || commerce.judges(command.getRequest())) {
+                return given.is(CoreStatus.MALFORMED_COMMAND) || (isLimit && given.is(CoreStatus.REFUSED))
+                        ? given
+                        : parties.govern(command, call, () -> given);
             }
         }
         return predict(operation, call, /* isRead= */ false);

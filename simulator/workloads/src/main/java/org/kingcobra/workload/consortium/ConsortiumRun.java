@@ -524,7 +524,10 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     private void recover() throws IOException, InterruptedException, MalformedStateException {
-        group = recoveries.recover(group, drawRules(), this::trade);
+        PartyGroup lost = group;
+        GroupConfig.Rules rules = random.below(3) == 0 ? lost.founding().rules() : drawRules();
+        group = recoveries.recover(lost, rules, this::trade);
+        settings.checkSuccessor(lost, rules, group);
     }
 
     @Override

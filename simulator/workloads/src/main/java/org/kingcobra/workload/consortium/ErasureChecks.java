@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,8 @@ final class ErasureChecks {
         }
         group.order(List.of(group.sign(business.operator(group), Lists.transform(writes, RequestDraws::named))));
         new Council(group, business).decide(AuthorityCommands.request(OLD_REQUEST.payload()));
+        // The old id keeps its retention of a day, so the erasure must still remove its outcome.
+        new Council(group, business).decide(SettingChecks.idRetention(Duration.ofDays(10)));
         group.advanceClocks(TimeUnit.HOURS.toMicros(26));
         // This key may send nothing more, so that only the erasure makes the group forget its results.
         Identity remover = business.keyOf(group.random.pick(business.honestParties(group)));

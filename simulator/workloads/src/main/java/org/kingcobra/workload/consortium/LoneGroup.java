@@ -21,6 +21,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
@@ -80,6 +81,12 @@ public final class LoneGroup implements Venue {
 
     public OperationId nextOperation(ClientId key) {
         return new OperationId(key, calls.count(key) + 1L);
+    }
+
+    /** Changes a group setting by the vote of the only replica. */
+    public Reply changeSetting(String name, String value) {
+        return harness.execute(
+                ServiceHarness.identity("replica 0"), CoreCommands.TAG, CoreCommands.changeSetting(name, value));
     }
 
     @Override

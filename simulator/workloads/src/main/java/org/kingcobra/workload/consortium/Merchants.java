@@ -11,6 +11,8 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.court.Court;
 
 /** Sends the requests of the ledger, the market and the court, after it has announced each to the oracle. */
 record Merchants(Venue venue, CommerceOracle oracle) {
@@ -28,6 +30,12 @@ record Merchants(Venue venue, CommerceOracle oracle) {
 
     Reply govern(Request<?> request) {
         return venue.govern(AuthorityCommands.request(oracle.announce(NamedRequest.payloadOf(request), request)));
+    }
+
+    /** The parties change a setting of the court. */
+    void setCourtRule(String name, long value) {
+        ChangeSetting change = new ChangeSetting(name, Long.toString(value));
+        venue.govern(AuthorityCommands.request(oracle.announce(change.requestTo(Court.NAME), change)));
     }
 
     /** As {@link #send}, for honest business that nothing may stop. */

@@ -25,6 +25,11 @@ final class ModelPurses {
     final Sums free = new Sums();
     final Sums bonds = new Sums();
 
+    /** The group setting, and its value when each member last joined. */
+    final ModelJournal.Cell<Long> leastBond;
+
+    final Sums leastBonds = new Sums();
+
     /** The court's debts, which it pays by timers. */
     final Sums owed = new Sums();
 
@@ -45,6 +50,7 @@ final class ModelPurses {
 
     ModelPurses(ModelJournal journal) {
         this.journal = journal;
+        leastBond = journal.cell(LEAST_BOND);
     }
 
     String partyOf(ClientId key) {
@@ -83,11 +89,12 @@ final class ModelPurses {
     }
 
     void join(ClientId key, Join join) {
-        long least = Math.max(LEAST_BOND, bonds.of(key));
+        long least = Math.max(leastBond.get(), bonds.of(key));
         long bond = join.bond().orElse(least);
         unless(bond >= least, CourtStatus.BOND_TOO_SMALL);
         take(key, bond - bonds.of(key));
         bonds.add(key, bond - bonds.of(key));
+        leastBonds.add(key, leastBond.get() - leastBonds.of(key));
     }
 
     void received(Payment payment) {

@@ -41,10 +41,8 @@ final class ModelSales {
     /** The only type without a dispute window. */
     static final TypeId FINAL_SALE = new TypeId(3);
 
-    private static final long FEE = 5;
-
-    /** Eight steps, and a week for outages. */
-    private static final long CASE_MICROS_MAX = 8 * HOUR_MICROS + 7 * DAY_MICROS;
+    /** The court's fee, and its longest case, when an order was assigned. */
+    record CaseTerms(long fee, long caseMicrosMax) {}
 
     enum SaleStage {
         ORDERED,
@@ -57,7 +55,8 @@ final class ModelSales {
     record Quotation(Shelf shelf, long price, long warranty, long lossLeft) {}
 
     /** @param tried the parties that have had the order, including the present one */
-    record Assignment(RequestId id, Buy order, Quotation quote, List<String> tried, long deadlineMicros) {}
+    record Assignment(
+            RequestId id, Buy order, Quotation quote, List<String> tried, long deadlineMicros, CaseTerms terms) {}
 
     /** @param ofBond the part of the warranty that the bond covers */
     record Sale(Assignment assignment, SaleStage stage, long ofBond, long dueMicros) {
@@ -81,13 +80,15 @@ final class ModelSales {
             return stage == SaleStage.DISPUTED
                             || !isDisputable(assignment.order().type())
                     ? 0
-                    : FEE;
+                    : assignment.terms().fee();
         }
 
         /** The ledger then returns all coins, whatever the stage. */
         long escrowEndMicros() {
             return assignment.deadlineMicros()
-                    + (isDisputable(assignment.order().type()) ? WINDOW_MICROS + CASE_MICROS_MAX : 0)
+                    + (isDisputable(assignment.order().type())
+                            ? WINDOW_MICROS + assignment.terms().caseMicrosMax()
+                            : 0)
                     + DAY_MICROS;
         }
     }
@@ -98,6 +99,8 @@ final class ModelSales {
     final Map<Shelf, Quotation> offers = new LinkedHashMap<>();
     final ModelJournal.Cell<Long> nowMicros;
     final ModelJournal.Cell<Long> burnt;
+    final ModelJournal.Cell<Long> feePerSeat;
+    final ModelJournal.Cell<Long> responseSeconds;
 
     /** The due time of the timer that the model follows; agreed time between timers. */
     private final ModelJournal.Cell<Long> seenMicros;
@@ -111,6 +114,8 @@ final class ModelSales {
 
     ModelSales(ModelJournal journal, ModelPurses purses) {
         this.journal = journal;
+        feePerSeat = journal.cell(1L);
+        responseSeconds = journal.cell(3_600L);
         this.purses = purses;
         nowMicros = journal.cell(0L);
         seenMicros = journal.cell(0L);
@@ -151,7 +156,7 @@ final class ModelSales {
     }
 
     private long spareBond(ClientId seller) {
-        return purses.bonds.of(seller) - ModelPurses.LEAST_BOND - staked(seller);
+        return purses.bonds.of(seller) - purses.leastBonds.of(seller) - staked(seller);
     }
 
     /** The money that a seller has beyond what one more warranty for this buyer needs. A party may lock as much as stays free. */
@@ -269,8 +274,10 @@ final class ModelSales {
         List<String> parties = Stream.concat(
                         tried.stream(), Stream.of(purses.partyOf(quote.shelf().seller())))
                 .toList();
+        // A panel has five seats. A case has eight steps, and a week for outages.
+        CaseTerms terms = new CaseTerms(5 * feePerSeat.get(), 8 * responseSeconds.get() * 1_000_000 + 7 * DAY_MICROS);
         Sale sale = new Sale(
-                new Assignment(id, order, quote, parties, deadlineMicros), SaleStage.ORDERED, 0, deadlineMicros);
+                new Assignment(id, order, quote, parties, deadlineMicros, terms), SaleStage.ORDERED, 0, deadlineMicros);
         purses.take(id.buyer(), quote.price() + sale.fee());
         journal.put(sales, id, sale);
     }
@@ -352,9 +359,10 @@ final class ModelSales {
             case CONCEDED, UNJUDGED, UPHELD -> forfeit(sale);
             case REJECTED, ABANDONED, UNDECIDED -> pay(sale);
         };
-        long earned = outcome == Verdict.Outcome.UPHELD || outcome == Verdict.Outcome.REJECTED ? FEE : 0;
+        long fee = sale.assignment().terms().fee();
+        long earned = outcome == Verdict.Outcome.UPHELD || outcome == Verdict.Outcome.REJECTED ? fee : 0;
         purses.owed.add(Commerce.ARBITER.id(), earned);
-        purses.owed.add(sale.id().buyer(), FEE - Math.max(0, earned - settled.warrantyLost()));
+        purses.owed.add(sale.id().buyer(), fee - Math.max(0, earned - settled.warrantyLost()));
         burnt.set(burnt.get() + Math.max(0, settled.warrantyLost() - earned));
         return settled;
     }

@@ -138,7 +138,8 @@ final class PartyMachine {
                                 mounts,
                                 GroupRecord.executionLimits(rules),
                                 group.keys)
-                        .inHistory(group.historyId()),
+                        .inHistory(group.historyId())
+                        .holding(SettingChecks.STORABLE_MEBIBYTES, limits -> {}),
                 executor -> new BatchValidation(group.envelopes, executor));
         var log = new ReplicaLog.LogSettings(
                 new LogOwner(group.id(), replicaId, group.historyId()).encode(),

@@ -1,19 +1,35 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
 import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 
 import com.google.common.base.Strings;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.ChangeSetting;
 
 /** A group setting has its default until enough parties approve a valid other one. That value outlasts every milestone. */
 final class SettingChecks {
+    /** The storage limit that the heap of each replica can hold. */
+    static final int STORABLE_MEBIBYTES = 4;
+
+    private static final String CORE = "host";
 
     private final DailyBusiness business;
     private int bonus = 1;
+
+    /** The storage limit in MiB, by the id of each group that has raised it. */
+    private final Map<Digest, Long> raised = new TreeMap<>();
 
     SettingChecks(DailyBusiness business) {
         this.business = business;
@@ -38,7 +54,54 @@ final class SettingChecks {
         check(group);
         council.decide(valid.approving(proposal), parties.subList(1, parties.size()));
         bonus = next;
+        raiseStorageLimit(group, council);
         check(group);
+    }
+
+    private void raiseStorageLimit(PartyGroup group, Council council) {
+        long current = storedMebibytesMax(group);
+        Reply lowered = council.tryToDecide(storageLimit(current - 1), council.parties());
+        Reply tooHigh = council.tryToDecide(storageLimit(STORABLE_MEBIBYTES + 1), council.parties());
+        Breach.unless(
+                lowered.is(CoreStatus.MALFORMED_COMMAND) && tooHigh.is(CoreStatus.REFUSED),
+                CORRECT_REPLIES,
+                "a lower storage limit gets %s, and one beyond the heaps gets %s",
+                lowered,
+                tooHigh);
+        long next = current + 1 + group.random.below(STORABLE_MEBIBYTES - 1);
+        council.decide(storageLimit(next));
+        raised.put(group.id(), next);
+    }
+
+    private static AuthorityCommands.Command storageLimit(long mebibytes) {
+        return AuthorityCommands.request(
+                new ChangeSetting(ChangeSetting.STORED_MEBIBYTES_MAX, Long.toString(mebibytes)).requestTo(CORE));
+    }
+
+    static AuthorityCommands.Command idRetention(Duration retention) {
+        return AuthorityCommands.request(
+                new ChangeSetting(IdempotencyService.RETENTION_SETTING, Long.toString(retention.toSeconds()))
+                        .requestTo(IdempotencyService.NAME));
+    }
+
+    /** Whether the request changes the storage limit, or a setting of the request ids. */
+    static boolean changesLimit(ByteString request) {
+        return NamedRequest.decode(request)
+                .filter(named -> named.name().equals(CORE + ChangeSetting.COMMAND)
+                        || named.name().equals(IdempotencyService.NAME + ChangeSetting.COMMAND))
+                .isPresent();
+    }
+
+    /** The storage limit that the group must have. */
+    long storedMebibytesMax(PartyGroup group) {
+        return raised.getOrDefault(group.id(), (long) group.founding().rules().storedMebibytesMax());
+    }
+
+    /** A successor with the old group's rules starts at the limit that the old group had reached. */
+    void checkSuccessor(PartyGroup lost, GroupConfig.Rules wanted, PartyGroup successor) {
+        long expected = wanted.equals(lost.founding().rules()) ? storedMebibytesMax(lost) : wanted.storedMebibytesMax();
+        long actual = storedMebibytesMax(successor);
+        Breach.unless(actual == expected, CORE_RULES, "a successor may store %s MiB instead of %s", actual, expected);
     }
 
     private static AuthorityCommands.Command set(String name, String value) {
@@ -49,5 +112,7 @@ final class SettingChecks {
         int actual = group.call(business.operator(group), new Personnel.ShowBonuses())
                 .amount();
         Breach.unless(actual == bonus, CORRECT_REPLIES, "a setting is %s instead of %s", actual, bonus);
+        long limit = group.oracle.reference().storage().bytesMax() >> 20;
+        Breach.unless(limit == storedMebibytesMax(group), CORE_RULES, "the storage limit is %s MiB", limit);
     }
 }

@@ -97,6 +97,7 @@ final class LedgerDraws {
         add(1, key -> oracle.send(key, new ProveTrail(any.coin(), 0)));
         add(2, key -> collect());
         add(3, key -> advance());
+        add(1, key -> changeSupplyCap());
     }
 
     private void add(int weight, Consumer<Identity> action) {
@@ -112,6 +113,15 @@ final class LedgerDraws {
             mintAndRetire(1_100, serial -> serial <= 1_090);
         }
         IntStream.range(0, 10).forEach(unused -> mint());
+    }
+
+    /** The cap is mostly ample, and sometimes close to the existing value, on either side. */
+    private void changeSupplyCap() {
+        long existing = coins.sum(ModelCoins.Piece::isAlive);
+        oracle.setSupplyCap(
+                any.isOneIn(4)
+                        ? Math.max(1, existing + random.below(200) - 100)
+                        : coins.setup.configuration().supplyCap() * (1 + random.below(2)));
     }
 
     private void mintAndRetire(int cents, LongPredicate isRetired) {

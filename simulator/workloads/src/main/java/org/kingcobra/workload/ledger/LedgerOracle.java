@@ -321,6 +321,15 @@ final class LedgerOracle {
         });
     }
 
+    void setSupplyCap(long cap) {
+        Reply reply = group.changeSetting("supplyCap", Long.toString(cap));
+        LedgerStep step = unsigned("a new supply cap", ClientId.AUTHORITY, reply);
+        judgeBatch(step, () -> {
+            coins.supplyCap = cap;
+            return Reply.DONE;
+        });
+    }
+
     void read(ClientId reader, Query<?> query) {
         LedgerStep step =
                 unsigned(query, reader, group.state().read(reader, NamedRequest.TAG, NamedRequest.payloadOf(query)));

@@ -71,6 +71,10 @@ final class ModelCoins {
 
     final ModelJournal journal = new ModelJournal();
     final LedgerSetup setup;
+
+    /** The group setting. */
+    long supplyCap;
+
     final LoneGroup group;
     final KeyHolders keys;
     final Map<Long, Piece> pieces = new LinkedHashMap<>();
@@ -106,6 +110,7 @@ final class ModelCoins {
 
     ModelCoins(LedgerSetup setup, LoneGroup group) {
         this.setup = setup;
+        supplyCap = setup.configuration().supplyCap();
         this.group = group;
         keys = new KeyHolders(group);
         reader = new HopReader(query -> group.state().read(NamedRequest.TAG, query));
@@ -462,7 +467,7 @@ final class ModelCoins {
         long reaped = sum(coin -> coin.condition() == CoinCondition.REAPED);
         long retired = reaped + sum(coin -> coin.condition() == CoinCondition.RETIRED);
         return new Supply(
-                setup.configuration().supplyCap(), held + escrowed + retired, held, escrowed, retired, reaped);
+                Math.max(supplyCap, held + escrowed), held + escrowed + retired, held, escrowed, retired, reaped);
     }
 
     void compareHopsAfter(int number, LedgerStep step) {

@@ -54,7 +54,7 @@ final class ModelPayments {
     }
 
     long mintable() {
-        return coins.setup.configuration().supplyCap() - coins.sum(ModelCoins.Piece::isAlive);
+        return Math.max(0, coins.supplyCap - coins.sum(ModelCoins.Piece::isAlive));
     }
 
     Minted mint(Mint mint, LedgerStep step) {
