@@ -212,11 +212,17 @@ public final class Admitting {
         return isSpent;
     }
 
-    /** On the timer of the oldest envelope: send FORWARD. The leader may refuse a throttled one, so drop that instead. */
+    /**
+     * On the timer of the oldest envelope: send FORWARD. The leader may refuse a throttled one, so drop that instead. A
+     * standby drops any envelope, because it cannot forward, and the voters may never order it.
+     */
     void tick() {
         while (state.nowMicros >= nextWakeMicros()) {
             Request oldest = pool.oldest().orElseThrow();
-            if (state.validation.admits(oldest.envelope(), oldest.digest()).isThrottled()) {
+            if (state.isStandby()
+                    || state.validation
+                            .admits(oldest.envelope(), oldest.digest())
+                            .isThrottled()) {
                 pool.remove(oldest.digest(), state.nowMicros);
             } else {
                 Body body = new Body(Body.Kind.FORWARD, state.instances.executed() + 1, oldest.digest());
@@ -229,7 +235,7 @@ public final class Admitting {
     /** A replica also forwards after its own STOP, because the others may stay in the regency. */
     long nextWakeMicros() {
         boolean mayForward = state.takesPart() && state.regencies.isSynced() && !state.leads();
-        return mayForward
+        return mayForward || state.isStandby()
                 ? LongMath.saturatedAdd(
                         pool.forwardAtMicros(timeout.timeoutMicros()), state.roundTrips.toQuorumMicros())
                 : Long.MAX_VALUE;

@@ -82,6 +82,32 @@ class ReconfiguredReplicaTest {
         assertEquals(1, TestReplica.count(node.tickAt(node.now + 200), Effect.Rejoin.class));
     }
 
+    /** The voters have dropped these envelopes because their key is throttled, or have never received them. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStandbyDropsEnvelopesThatTheVotersDoNotOrder(boolean isThrottled) {
+        TestReplica node = new TestReplica(1, Incarnation.first(4), TestReplica.SETTINGS, new TestReplica.Trust() {
+            @Override
+            public Applicant admits(ByteString envelope, Digest digest) {
+                return new Applicant(Optional.of(NEW.id()), "", isThrottled);
+            }
+        });
+        Member standby = new Member(TestReplica.KEYS.get(1).id(), "", /* votes= */ false, /* isStandby= */ true, "");
+        learn(node, now -> now.with(4, new Member(Identities.wellKnown("voter").id(), "", true)));
+        learn(node, now -> now.with(1, standby));
+        node.decides(1, TestReplica.ONE);
+        Roster next = new Roster(Membership.idAfter(0, 2), 2, Collections.nCopies(5, Digest.ZERO), 2, List.of());
+        node.handle(new Event.Executed(1, Optional.of(next), List.of()));
+        assertTrue(node.replica.isStandingBy());
+        node.submit("first");
+        node.submit("second");
+        assertEquals(2, node.replica.pendingEnvelopes());
+
+        node.waitUntil(node.now + node.replica.leaderTimeoutMicros());
+
+        assertEquals(0, node.replica.pendingEnvelopes());
+    }
+
     @Test
     void theVoteOfALearnerIsNotCountedUnverified() {
         TestReplica node = reconfigured(false);
