@@ -64,6 +64,24 @@ class CompactionTest {
         assertEquals(List.of(), ledger.pure.restored().ledger.audit());
     }
 
+    /** Compaction runs before the due work of a clock reading, while the coins are still locked. */
+    @Test
+    void theAdvanceAfterARefundEmptiesTheRollsThatItHasUnlocked() {
+        for (int roll = 0; roll < 48; roll++) {
+            ledger.mint(1, 1, HOSTILE);
+            Spend spend = new Spend(new CoinId(Rolls.firstSerial(roll)), 0, PAYER);
+            ledger.run(HOSTILE, new LedgerCommands.OpenEscrow(List.of(spend), ledger.pure.nowMicros() + DAY_MICROS));
+            ledger.mint(1, Rolls.COINS - 1, Money.account(Listener.TAG));
+            ledger.runAsService(PAYER, new Money.Burn(Rolls.COINS - 1));
+        }
+        ledger.pure.journal.storage().assumeHeap(8L * 64 * Rolls.BYTES);
+        ledger.pure.advanceTo(PAYER, 2 * DAY_MICROS);
+        assertEquals(48, ledger.pure.ledger.balance(HOSTILE));
+        assertEquals(48L * Rolls.BYTES, ledger.usage("coins").bytes());
+        ledger.pure.advanceTo(PAYER, 2 * DAY_MICROS + 1);
+        assertEquals(32L * Rolls.BYTES, ledger.usage("coins").bytes());
+    }
+
     /** Transferred coins are not listed, so the four rolls of one request rarely hold two that can be merged. */
     @Test
     void timeAloneMakesRoomInATableThatIsFullOfTransferredDust() {

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -314,9 +315,10 @@ final class LedgerOracle {
         LedgerStep step = unsigned("a clock reading", ClientId.AUTHORITY, Reply.DONE);
         judgeBatch(step, () -> {
             coins.onTime();
+            Set<Long> lockedRolls = coins.lockedRolls();
             contracts.onTime();
             escrows.onTime(step);
-            coins.checkCompacted(step);
+            coins.checkCompacted(lockedRolls, step);
             return Reply.DONE;
         });
     }

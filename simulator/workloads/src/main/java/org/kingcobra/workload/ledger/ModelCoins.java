@@ -277,8 +277,20 @@ final class ModelCoins {
         coinsBefore = pieces.size();
     }
 
-    /** After an advance of time, a few free coins must not pin most rolls of a crowded table. */
-    void checkCompacted(LedgerStep step) {
+    /** The rolls that compaction cannot empty, because they hold a coin in escrow. */
+    Set<Long> lockedRolls() {
+        return pieces.values().stream()
+                .filter(coin -> coin.condition() == CoinCondition.IN_ESCROW)
+                .map(coin -> rollOf(coin.serial()))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /**
+     * After an advance of time, a few free coins must not pin most rolls of a crowded table.
+     *
+     * @param lockedRolls those before the advance. Compaction precedes the due refunds, so the next advance empties these
+     */
+    void checkCompacted(Set<Long> lockedRolls, LedgerStep step) {
         long sparse = Multimaps.index(
                         Iterables.filter(
                                 pieces.values(), coin -> coin.isAlive() || coin.condition() == CoinCondition.RETIRED),
@@ -286,6 +298,8 @@ final class ModelCoins {
                 .asMap()
                 .values()
                 .stream()
+                .filter(roll ->
+                        !lockedRolls.contains(rollOf(roll.iterator().next().serial())))
                 .filter(roll -> roll.size() <= ROLL_COINS / 4
                         && roll.stream().allMatch(coin -> coin.condition() == CoinCondition.FREE))
                 .count();
