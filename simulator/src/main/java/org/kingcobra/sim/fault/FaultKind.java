@@ -141,8 +141,8 @@ public enum FaultKind {
         /** Every sync blocks until the fault ends. */
         HUNG,
         /**
-         * Bit rot: when the fault starts and when it ends, one bit flips in a stored page of a service's map. This
-         * affects no more replicas in a run than the group tolerates.
+         * Bit rot: when the fault starts and when it ends, one bit flips in a stored page of a service's map, or in its
+         * index. This affects no more replicas in a run than the group tolerates.
          */
         ROTTING
     }

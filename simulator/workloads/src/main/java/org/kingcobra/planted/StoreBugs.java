@@ -36,6 +36,17 @@ final class StoreBugs {
                                 "index().isIntact(number, bytes)",
                                 "bytes.length == size")),
                 bug(
+                        "index-not-checked",
+                        "a page's stored index is used although its checksum is wrong",
+                        new Edit(
+                                "org.kingcobra.bft.internal.log.PageFiles",
+                                "&& checked.endsWith(checksum(index))",
+                                "")),
+                bug(
+                        "damage-forgotten-at-start",
+                        "the start that follows a damaged page verifies no page, and so meets that page again",
+                        new Edit("org.kingcobra.bft.internal.log.PageFiles", "marker.delete();", "")),
+                bug(
                         "live-pages-deleted",
                         "page files are deleted although the newest state reads them",
                         new Edit(

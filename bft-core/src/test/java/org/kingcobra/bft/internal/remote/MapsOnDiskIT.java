@@ -124,6 +124,28 @@ class MapsOnDiskIT {
     }
 
     @Test
+    void damageToAStoppedReplicaIsRepairedAndBecomesNoAnswer(@TempDir Path folder) throws Exception {
+        try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
+            Client client = filled(group);
+            ChronicleGroup.await(() -> {
+                client.call(new Count());
+                return MoreFiles.listFiles(group.folder(3)).stream()
+                        .anyMatch(file -> file.getFileName().toString().startsWith("intact-"));
+            });
+            group.server(3).close();
+            damage(group.folder(3), 12);
+            damage(group.folder(3), 1_234);
+            group.start(3);
+            assertEquals(ENTRIES, client.call(new Count()));
+            awaitLevel(group);
+            assertEquals(List.of(), client.faults());
+            assertEquals(0, group.server(3).metrics().count(ReplicaMetrics.Count.DIVERGENCES));
+            group.server(0).close();
+            assertEquals(ENTRIES, client.call(new Count()));
+        }
+    }
+
+    @Test
     void aBackupAndAFolderGiveAllEntriesBack(@TempDir Path folder) throws Exception {
         Path old = Files.createDirectory(folder.resolve("old"));
         Backups.OldGroup known;

@@ -40,6 +40,7 @@ abstract class StorageContract {
         assertEquals(ONE.concat(TWO), storage().read(FILE));
         sync();
         append(FILE, ONE);
+        assertEquals(2L * ONE.size() + TWO.size(), storage().size(FILE));
         assertEquals(ONE.concat(TWO).concat(ONE), storage().read(FILE));
         assertEquals(Set.of(FILE, OTHER), storage().files());
     }
