@@ -3,6 +3,8 @@ package org.kingcobra.sim.internal.group;
 import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +45,10 @@ import org.kingcobra.sim.workload.Workload;
 
 /** A group of replicas and clients in virtual time. A run depends only on the seed and on the injected faults. */
 final class SimGroup {
+    /** A start after damage finds all of it, and no plan damages a disk this often. */
+    private static final int REBOOTS_MAX = 32;
+
+    private final Multiset<Integer> reboots = TreeMultiset.create();
     /** The size, workload and settings of a group. */
     record Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings, Deployment deployment) {
         Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings) {
@@ -146,7 +152,9 @@ final class SimGroup {
         try {
             action.run();
         } catch (TileException lost) {
-            if (replica == replicas.get(replicaId) && replica.stopForRestart()) {
+            if (reboots.count(replicaId) >= REBOOTS_MAX && !replica.isCrashed()) {
+                stop(replicaId, replica, "starts again and again, and does not repair its files: " + lost);
+            } else if (replica == replicas.get(replicaId) && replica.stopForRestart()) {
                 reboot(replicaId);
             } else if (!replica.isCrashed()) { // The rest of a step goes on after a crash, and may miss unsynced pages.
                 stop(replicaId, replica, lost.toString());
@@ -329,6 +337,7 @@ final class SimGroup {
     /** The replica has closed its log in good order, and starts again within its process. */
     private void reboot(int replicaId) {
         reach(Mark.PAGE_DAMAGED);
+        reboots.add(replicaId);
         endReplica(replicaId, /* losesVotes= */ false);
         disks.get(replicaId).settle();
         disks.get(replicaId).apply(DiskOutcome.KILLED);
