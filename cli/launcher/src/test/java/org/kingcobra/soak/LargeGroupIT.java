@@ -186,7 +186,7 @@ class LargeGroupIT {
     }
 
     private String doubleStorageLimit() {
-        long mebibytes = 2 * replicas.get(0).metrics().ofAllServices("capacity_bytes") >> 20;
+        long mebibytes = 2 * (replicas.get(0).metrics().ofAllServices("capacity_bytes") >> 20);
         succeed("govern", "--config=" + config, "set", "storedMebibytesMax=" + mebibytes);
         for (ReplicaProcess replica : replicas) {
             await(() -> replica.metrics().ofAllServices("capacity_bytes") >> 20 == mebibytes);
