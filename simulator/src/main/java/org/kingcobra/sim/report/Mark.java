@@ -40,6 +40,10 @@ public enum Mark {
     INSTANCE_KILLED,
     /** A call timed out or was cancelled before it was sent. */
     CALL_NOT_SENT,
+    /** A call failed before its deadline, because it had too little time left. */
+    CALL_SHED,
+    /** A client withdrew an envelope that waited behind other work. */
+    ENVELOPE_WITHDRAWN,
     /** A call timed out or was cancelled after it was sent, and was retried. */
     CALL_INDETERMINATE,
     /** A client accepted the answer to a fast read, which is a query that bypasses consensus. */

@@ -94,6 +94,11 @@ final class Backoff<C> {
         return refused.values().stream().anyMatch(this::isOverload);
     }
 
+    /** Whether f+1 replicas have refused this envelope. */
+    boolean isRefused(OutgoingEnvelope<C> envelope) {
+        return refused.containsKey(envelope) && isOverload(refused.get(envelope));
+    }
+
     /** On a window of answers to envelopes that fewer than f+1 refused: widen it by one (Chiu and Jain, 1989). */
     void answered(OutgoingEnvelope<C> envelope) {
         if (!forget(envelope) && window < windowMax && ++answers >= window) {

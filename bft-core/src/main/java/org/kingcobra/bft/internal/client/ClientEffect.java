@@ -74,6 +74,9 @@ public sealed interface ClientEffect<C> {
      */
     record Withdrawn<C>(C caller, Optional<OperationId> sent, boolean wasOverloaded) implements ClientEffect<C> {}
 
+    /** A call has too little time left for the group's present latency. It never takes effect. */
+    record Shed<C>(C caller) implements ClientEffect<C> {}
+
     /**
      * The signer has failed.
      *

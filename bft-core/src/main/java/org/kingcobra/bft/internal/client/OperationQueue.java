@@ -89,6 +89,19 @@ final class OperationQueue<C> {
         }
     }
 
+    /** Removes the first operations while their deadline is no later than this time, and reports them. It does not search the queue. */
+    void shed(long finishMicros, Consumer<Asked<C>> shed) {
+        while (!waiting.isEmpty() && waiting.element().deadlineMicros() <= finishMicros) {
+            shed.accept(takeFirst());
+        }
+    }
+
+    /** Removes the oldest operation without giving it a number. The queue must not be empty. */
+    Asked<C> takeFirst() {
+        waitingBytes -= bytes(waiting.element());
+        return waiting.remove();
+    }
+
     /** The number of the next operation that is sent. */
     long nextNumber() {
         return nextNumber;
@@ -117,11 +130,11 @@ final class OperationQueue<C> {
                 && !waiting.element().wantsReceipt();
     }
 
-    /** The next envelope's operations, as many as its limits and the client's window allow; may be none. */
-    List<Asked<C>> take(long floor) {
+    /** The next envelope's operations, as many as its limits, the client's window and the room allow; may be none. */
+    List<Asked<C>> take(long floor, int room) {
         List<Asked<C>> taken = new ArrayList<>();
         long bytes = 0;
-        long most = Math.min(settings.envelopeOperations(), floor + OPERATIONS_AHEAD_MAX - nextNumber);
+        long most = Math.min(Math.min(room, settings.envelopeOperations()), floor + OPERATIONS_AHEAD_MAX - nextNumber);
         while (!waiting.isEmpty() && taken.size() < most) {
             bytes += bytes(waiting.element());
             if (!taken.isEmpty()
@@ -130,8 +143,7 @@ final class OperationQueue<C> {
                             || taken.get(0).wantsReceipt())) {
                 break;
             }
-            waitingBytes -= bytes(waiting.element());
-            taken.add(waiting.remove());
+            taken.add(takeFirst());
         }
         nextNumber += taken.size();
         return taken;

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.client;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
@@ -11,6 +12,7 @@ import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.client.ConcurrencyLimit.Departure;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Membership;
@@ -26,6 +28,8 @@ import org.kingcobra.bft.model.Limits;
  * <p>A client cannot tell a slow query from a lost request. So it repeats the request, which a replica recognizes by its number.
  * It orders the read only after f+1 replicas have run or declined it. One of them is correct, and shows how long the query takes.
  * Until then ordering would not help, because it needs f+1 answers too.
+ *
+ * <p>Reads have a {@link ConcurrencyLimit} of their own, because they do not wait in the same queue as commands.
  */
 final class UnorderedReads<C> {
     /** After f+1 replicas, the others get this many times the duration of a read. */
@@ -42,7 +46,7 @@ final class UnorderedReads<C> {
     private final class Open {
         final long number;
         final Asked<C> asked;
-        final long askedMicros;
+        final Departure departure;
         final FastRead answers = new FastRead(configuration.voters(), membership);
 
         /** The replicas that have run or declined it. */
@@ -53,8 +57,8 @@ final class UnorderedReads<C> {
         long resendMicros;
         long fallbackMicros = Long.MAX_VALUE;
 
-        Open(long number, Asked<C> asked, long askedMicros) {
-            this.askedMicros = askedMicros;
+        Open(long number, Asked<C> asked, Departure departure) {
+            this.departure = departure;
             this.number = number;
             this.asked = asked;
         }
@@ -71,6 +75,11 @@ final class UnorderedReads<C> {
     private final OperationQueue<C> ordered;
     private final Consumer<ClientEffect<C>> effects;
     private final TreeMap<Long, Open> open = new TreeMap<>();
+    private final ConcurrencyLimit limit;
+
+    /** The reads that wait for the limit. */
+    private final OperationQueue<C> waiting;
+
     private long lastNumber = Long.MIN_VALUE;
     private long membership;
 
@@ -91,31 +100,59 @@ final class UnorderedReads<C> {
         this.needsSignatures = settings.verifiesAll();
         this.ordered = ordered;
         this.effects = effects;
+        this.limit = new ConcurrencyLimit(settings.timeoutMicros());
+        this.waiting = new OperationQueue<>(settings, 0);
     }
 
+    /** The read begins with the next {@link #flush}. */
     void add(Asked<C> asked, long nowMicros) {
         if (tryMicros == 0
                 || (needsSignatures && !isNeverOrdered(asked))
-                || open.size() >= Limits.UNORDERED_READS_MAX
                 || asked.operation().payload().size() > Limits.UNORDERED_QUERY_BYTES_MAX) {
+            order(asked);
+        } else if (limit.room(open.size(), nowMicros) == 0 && asksForSchema(asked)) {
+            begin(asked, nowMicros); // It is cheap, and other calls and health checks wait for it.
+        } else {
+            waiting.add(asked);
+        }
+    }
+
+    /** Begins the waiting reads as the limit allows, and ends those that cannot finish in time. */
+    void flush(long nowMicros, Consumer<Asked<C>> shed) {
+        while (!waiting.isEmpty()) {
+            waiting.shed(nowMicros + limit.neededMicros(nowMicros), shed);
+            if (waiting.isEmpty() || limit.room(open.size(), nowMicros) == 0) {
+                return;
+            }
+            begin(waiting.takeFirst(), nowMicros);
+        }
+    }
+
+    private void begin(Asked<C> asked, long nowMicros) {
+        if (open.size() >= Limits.UNORDERED_READS_MAX) {
             order(asked);
             return;
         }
         // Numbers follow the clock, so a restarted client ignores answers to its predecessor.
         lastNumber = Math.max(lastNumber + 1, nowMicros);
-        Open read = new Open(lastNumber, asked, nowMicros);
-        earliestMicros = nextWakeMicros();
+        Open read = new Open(lastNumber, asked, limit.depart(open.size(), nowMicros));
+        earliestMicros = open.isEmpty() ? Long.MAX_VALUE : earliestMicros;
         open.put(read.number, read);
         tryAgain(read, nowMicros);
     }
 
     /** The schema and the reason of a refusal are no state: releases may word them differently, so an ordered read is refused. */
     private static boolean isNeverOrdered(Asked<?> read) {
-        return read.operation().service() == NamedRequest.TAG
-                && (NamedRequest.decode(read.operation().payload(), Describe.class)
-                                .isPresent()
-                        || NamedRequest.decode(read.operation().payload(), Explain.class)
+        return asksForSchema(read)
+                || (read.operation().service() == NamedRequest.TAG
+                        && NamedRequest.decode(read.operation().payload(), Explain.class)
                                 .isPresent());
+    }
+
+    private static boolean asksForSchema(Asked<?> read) {
+        return read.operation().service() == NamedRequest.TAG
+                && NamedRequest.decode(read.operation().payload(), Describe.class)
+                        .isPresent();
     }
 
     void receive(int replica, long number, ReadResponse answer, long nowMicros) {
@@ -128,8 +165,8 @@ final class UnorderedReads<C> {
         }
         if (read.fallbackMicros == Long.MAX_VALUE
                 && read.finished.cardinality() >= configuration.size().oneCorrect()) {
-            read.fallbackMicros =
-                    nowMicros + FALLBACK_FACTOR * Longs.max(tryMicros, lastReadMicros, nowMicros - read.askedMicros);
+            read.fallbackMicros = nowMicros
+                    + FALLBACK_FACTOR * Longs.max(tryMicros, lastReadMicros, nowMicros - read.departure.sentMicros());
         }
         // Another configuration has another quorum.
         if (Membership.configurationOf(answer.mark().membership()) == configuration.number()) {
@@ -139,7 +176,7 @@ final class UnorderedReads<C> {
     }
 
     private void count(Open read, int replica, ReadResponse answer, long nowMicros) {
-        long elapsedMicros = nowMicros - read.askedMicros;
+        long elapsedMicros = nowMicros - read.departure.sentMicros();
         boolean hadQuorum = read.answers.hasQuorum();
         read.answers.add(replica, answer);
         if (!hadQuorum && read.answers.hasQuorum()) { // Faulty replicas cannot delay a quorum of answers.
@@ -150,6 +187,7 @@ final class UnorderedReads<C> {
         FastRead.Next next = read.answers.next();
         if (next == FastRead.Next.DONE || next == FastRead.Next.FALL_BACK) {
             lastReadMicros = elapsedMicros;
+            limit.onAnswer(read.departure, 1, nowMicros);
             finish(read);
         } else if (next == FastRead.Next.ASK_AGAIN && read.answers.minimum() != read.sentMinimum) {
             // A replica with too many pending reads declines it. So an extra try follows after a round trip.
@@ -170,6 +208,7 @@ final class UnorderedReads<C> {
     }
 
     void tick(long nowMicros, Consumer<C> expired) {
+        waiting.expire(nowMicros, expired);
         for (Open read : List.copyOf(open.values())) {
             if (nowMicros >= read.asked.deadlineMicros()) {
                 lastReadMicros = 0;
@@ -227,16 +266,17 @@ final class UnorderedReads<C> {
     }
 
     long nextWakeMicros() {
-        return open.isEmpty() ? Long.MAX_VALUE : earliestMicros;
+        return Math.min(waiting.nextWakeMicros(), open.isEmpty() ? Long.MAX_VALUE : earliestMicros);
     }
 
     boolean remove(C caller) {
-        return open.values().removeIf(read -> read.asked.caller().equals(caller));
+        return open.values().removeIf(read -> read.asked.caller().equals(caller)) || waiting.remove(caller);
     }
 
     List<C> takeAll() {
-        List<C> callers =
-                open.values().stream().map(read -> read.asked.caller()).toList();
+        List<C> callers = new ArrayList<>();
+        open.values().forEach(read -> callers.add(read.asked.caller()));
+        callers.addAll(waiting.takeAll());
         open.clear();
         return callers;
     }

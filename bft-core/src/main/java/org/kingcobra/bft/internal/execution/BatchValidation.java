@@ -153,7 +153,13 @@ public final class BatchValidation implements Validation {
         BatchExecutor state = executor.get();
         boolean isThrottled =
                 !state.permits(valid.client()) || (state.isSuspended(valid.client()) && !isRoutine(valid));
-        return new Applicant(Optional.of(state.turnOf(valid.client())), "", isThrottled);
+        return new Applicant(Optional.of(queueOf(valid)), "", isThrottled);
+    }
+
+    /** An account's withdrawals have a queue of their own. They cost little, so they overtake the envelopes that they withdraw. */
+    private ClientId queueOf(Envelope envelope) {
+        ClientId account = executor.get().turnOf(envelope.client());
+        return EnvelopeSigner.isWithdrawal(envelope) ? ClientId.keyless(Digest.of(account.key())) : account;
     }
 
     /** The group needs the clock readings and endorsements of a suspended party's replica without delay. */

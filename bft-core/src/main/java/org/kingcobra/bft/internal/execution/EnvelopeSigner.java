@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
@@ -16,10 +17,13 @@ import org.kingcobra.bft.model.Limits;
 
 /** The client's half of {@link EnvelopeCheck}. */
 public final class EnvelopeSigner {
+    /** Agreed time begins at 0. */
+    private static final long WITHDRAWN_MICROS = -1;
+
     private final Digest group;
     private final Identity identity;
     private final long instance;
-    private final long agreedMicros;
+    private final long deadlineMicros;
 
     /** A signer for instance 0. */
     public EnvelopeSigner(Digest group, Identity identity) {
@@ -27,11 +31,11 @@ public final class EnvelopeSigner {
     }
 
     public EnvelopeSigner(Digest group, Identity identity, long instance) {
-        this(group, identity, instance, 0);
+        this(group, identity, instance, Limits.ENVELOPE_LIFETIME_MICROS);
     }
 
-    private EnvelopeSigner(Digest group, Identity identity, long instance, long agreedMicros) {
-        this.agreedMicros = agreedMicros;
+    private EnvelopeSigner(Digest group, Identity identity, long instance, long deadlineMicros) {
+        this.deadlineMicros = deadlineMicros;
         this.instance = instance;
         this.group = group;
         this.identity = identity;
@@ -39,7 +43,25 @@ public final class EnvelopeSigner {
 
     /** A signer whose deadlines count from an agreed time that the group has reached. Without this call they count from 0. */
     public EnvelopeSigner at(long epochMicros) {
-        return new EnvelopeSigner(group, identity, instance, epochMicros);
+        return new EnvelopeSigner(
+                group, identity, instance, LongMath.saturatedAdd(epochMicros, Limits.ENVELOPE_LIFETIME_MICROS));
+    }
+
+    /**
+     * Signs sent commands again, with a deadline that has always passed. If the group orders this envelope before the first one, it refuses
+     * them for good. The result is empty if an operation has no deadline, and would run all the same.
+     */
+    public Optional<ByteString> signWithdrawal(long firstOperation, long floor, List<RequestedOperation> operations) {
+        return operations.stream().allMatch(CoreCommands::hasDeadline)
+                ? Optional.of(new EnvelopeSigner(group, identity, instance, WITHDRAWN_MICROS)
+                        .sign(firstOperation, floor, operations))
+                : Optional.empty();
+    }
+
+    /** Whether the envelope is a {@link #signWithdrawal withdrawal}, so that it runs no handler. */
+    static boolean isWithdrawal(Envelope envelope) {
+        return envelope.deadlineMicros() == WITHDRAWN_MICROS
+                && envelope.operations().stream().allMatch(CoreCommands::hasDeadline);
     }
 
     /** Signs operations with consecutive numbers; the bytes are what replicas order. */
@@ -57,7 +79,7 @@ public final class EnvelopeSigner {
                 .setFloor(floor)
                 .setInstance(instance);
         if (operations.stream().anyMatch(CoreCommands::hasDeadline)) {
-            body.setDeadlineMicros(LongMath.saturatedAdd(agreedMicros, Limits.ENVELOPE_LIFETIME_MICROS));
+            body.setDeadlineMicros(deadlineMicros);
         }
         routing.ifPresent(route -> body.setLeader(route.leader()).setRepliers(route.repliers()));
         for (RequestedOperation operation : operations) {

@@ -257,10 +257,10 @@ public final class RequestPool {
     public void executed(long sequence, List<Digest> batch, List<EnvelopeWork> work, long nowMicros) {
         Map<Digest, EnvelopeWork> unfinished = new LinkedHashMap<>();
         work.stream().filter(done -> !done.isFinished()).forEach(done -> unfinished.put(done.envelope(), done));
+        work.forEach(done -> expect(accountOf(done), done));
         batch.stream().filter(envelope -> !unfinished.containsKey(envelope)).forEach(done -> remove(done, nowMicros));
         for (EnvelopeWork done : work) {
             Proposed was = proposed.get(done.envelope());
-            expect(done);
             if (was != null && was.sequence() == sequence) {
                 long unpaidSteps = Math.max(0, done.steps() - was.costSteps());
                 release(done.envelope(), /* keepsTurn= */ !done.hasProgressed());
@@ -276,13 +276,18 @@ public final class RequestPool {
         releaseUpTo(sequence);
     }
 
+    /** A withdrawal has another account here than in the execution. It must not make its key's commands seem cheap. */
+    private ClientId accountOf(EnvelopeWork done) {
+        return findAnywhere(done.envelope()).map(Request::account).orElse(done.account());
+    }
+
     /** The expectation rises at once, and falls by half at most. An envelope without progress can only raise it. */
-    private void expect(EnvelopeWork done) {
-        Long known = stepsPerKiB.remove(done.account());
+    private void expect(ClientId account, EnvelopeWork done) {
+        Long known = stepsPerKiB.remove(account);
         long least = done.hasProgressed()
                 ? (known == null ? 0 : known / 2)
                 : (known == null ? NEW_KEY_STEPS_PER_KIB : known);
-        stepsPerKiB.put(done.account(), Math.max(least, done.steps() * 1_024 / done.bytes()));
+        stepsPerKiB.put(account, Math.max(least, done.steps() * 1_024 / done.bytes()));
         if (stepsPerKiB.size() > KNOWN_KEYS_MAX) {
             stepsPerKiB.remove(stepsPerKiB.keySet().iterator().next());
         }

@@ -157,11 +157,19 @@ final class FaultLog {
     }
 
     /** Logs at once, and then at most every ten seconds. */
-    synchronized void overloaded(String reasons) {
+    void overloaded(String reasons) {
+        warnOfOverload("slows down and resends what was refused (" + reasons + ")");
+    }
+
+    void shed() {
+        warnOfOverload("fails the calls that cannot finish in time: call less often, or make the handlers cheaper");
+    }
+
+    private synchronized void warnOfOverload(String consequence) {
         long now = System.nanoTime();
         if (now - overloadLoggedNanos >= OVERLOAD_LOG_NANOS) {
             overloadLoggedNanos = now;
-            LOG.warn("the group is overloaded, so {} slows down and resends what was refused ({})", client, reasons);
+            LOG.warn("the group is overloaded, so {} {}", client, consequence);
         }
     }
 

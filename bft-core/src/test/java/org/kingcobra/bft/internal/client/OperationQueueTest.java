@@ -20,10 +20,10 @@ class OperationQueueTest {
     void anEnvelopeHoldsNoMoreOperationsThanItsLimit() {
         add(5, 1);
         assertTrue(queue.isFull());
-        assertEquals(3, queue.take(1).size());
+        assertEquals(3, queue.take(1, 1_024).size());
         assertEquals(4, queue.nextNumber());
         assertFalse(queue.isFull());
-        assertEquals(2, queue.take(1).size());
+        assertEquals(2, queue.take(1, 1_024).size());
         assertTrue(queue.isEmpty());
         assertEquals(6, queue.nextNumber());
     }
@@ -32,8 +32,8 @@ class OperationQueueTest {
     void anEnvelopeHoldsNoMoreBytesThanItsLimit() {
         add(3, 50);
         assertTrue(queue.isFull());
-        assertEquals(2, queue.take(1).size());
-        assertEquals(1, queue.take(1).size());
+        assertEquals(2, queue.take(1, 1_024).size());
+        assertEquals(1, queue.take(1, 1_024).size());
     }
 
     @Test
@@ -41,9 +41,9 @@ class OperationQueueTest {
         add(1, 1);
         add(1, 1_000);
         add(1, 1);
-        assertEquals(1, queue.take(1).size());
-        assertEquals(1_000, queue.take(1).get(0).operation().payload().size());
-        assertEquals(1, queue.take(1).size());
+        assertEquals(1, queue.take(1, 1_024).size());
+        assertEquals(1_000, queue.take(1, 1_024).get(0).operation().payload().size());
+        assertEquals(1, queue.take(1, 1_024).size());
     }
 
     @Test
@@ -54,7 +54,7 @@ class OperationQueueTest {
             narrow.add(operation(30));
         }
         assertTrue(narrow.isFull());
-        assertEquals(2, narrow.take(1).size());
+        assertEquals(2, narrow.take(1, 1_024).size());
     }
 
     @Test
@@ -63,9 +63,9 @@ class OperationQueueTest {
         OperationQueue<String> late = new OperationQueue<>(WIDE, OperationQueue.OPERATIONS_AHEAD_MAX);
         late.add(operation(1));
         late.add(operation(1));
-        assertEquals(1, late.take(1).size());
-        assertEquals(0, late.take(1).size());
-        assertEquals(1, late.take(2).size());
+        assertEquals(1, late.take(1, 1_024).size());
+        assertEquals(0, late.take(1, 1_024).size());
+        assertEquals(1, late.take(2, 1_024).size());
     }
 
     @Test

@@ -7,13 +7,21 @@ import org.kingcobra.bft.internal.order.OrderSettings;
  *
  * @param thinkMeanMicros the mean time from one envelope to the next
  * @param retryMicros the time before it sends an envelope again, which doubles each time
- * @param retryMaxMicros the limit of that doubling
+ * @param timeoutMicros the timeout of a call, or {@link #NEVER_MICROS}
  * @param envelopesInFlight the most envelopes that it awaits at a time
  * @param instances the number of instances that send its envelopes
  */
-record ClientPace(long thinkMeanMicros, long retryMicros, long retryMaxMicros, int envelopesInFlight, int instances) {
+record ClientPace(long thinkMeanMicros, long retryMicros, long timeoutMicros, int envelopesInFlight, int instances) {
+    /** A timeout beyond the end of any run. An operation that is unanswered at the end is a violation. */
+    static final long NEVER_MICROS = Long.MAX_VALUE / 4;
+
+    /** A timeout so short that the client limits, sheds and withdraws its calls under load. */
+    ClientPace withShortTimeout() {
+        return new ClientPace(thinkMeanMicros, retryMicros, 2 * retryMicros, envelopesInFlight, instances);
+    }
+
     ClientPace withInstances(int other) {
-        return new ClientPace(thinkMeanMicros, retryMicros, retryMaxMicros, envelopesInFlight, other);
+        return new ClientPace(thinkMeanMicros, retryMicros, timeoutMicros, envelopesInFlight, other);
     }
 
     /** How long it waits for the answers to a fast read before it asks again. */
@@ -24,6 +32,6 @@ record ClientPace(long thinkMeanMicros, long retryMicros, long retryMaxMicros, i
     /** A pace that leaves the group time to replace a leader before the client retries. */
     static ClientPace of(long thinkMeanMicros, OrderSettings settings) {
         long retryMicros = 2 * settings.leaderTimeoutMicros();
-        return new ClientPace(thinkMeanMicros, retryMicros, 8 * retryMicros, 2, 1);
+        return new ClientPace(thinkMeanMicros, retryMicros, NEVER_MICROS, 2, 1);
     }
 }

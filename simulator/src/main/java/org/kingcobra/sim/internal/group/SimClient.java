@@ -65,8 +65,8 @@ final class SimClient {
         }
     }
 
-    /** The limit for the answered envelopes that the core keeps. */
-    private static final long PAST_BYTES_MAX = 1 << 20;
+    /** The limit for the answered envelopes that the core keeps. It also holds all envelopes that time out together. */
+    private static final long PAST_BYTES_MAX = 4 << 20;
 
     /** If several instances run, one of them restarts before one request in this many. */
     private static final int ONE_IN_RESTARTS = 3;
@@ -76,9 +76,6 @@ final class SimClient {
 
     private static final int ENVELOPE_OPERATIONS_MAX = 1_024;
     static final int ENVELOPE_BYTES_MAX = 256 << 10;
-
-    /** A deadline beyond the end of any run. An operation that is unanswered at the end is a violation. */
-    private static final long NEVER_MICROS = Long.MAX_VALUE / 4;
 
     /** The operations that the actor has sent together, with the replies so far. */
     private static final class Question {
@@ -174,7 +171,7 @@ final class SimClient {
                 ENVELOPE_OPERATIONS_MAX,
                 ENVELOPE_BYTES_MAX,
                 pace.retryMicros(),
-                NEVER_MICROS,
+                pace.timeoutMicros(),
                 pace.readMicros(),
                 /* routes= */ true,
                 /* verifiesAll= */ false);
@@ -340,8 +337,7 @@ final class SimClient {
                 : role.actor().question();
         if (question.isPresent()) {
             reading = Optional.of(new OpenRead(question.get(), group.nowMicros()));
-            readAnswers.forget();
-            turns.pick(cores).read(question.get(), READER, ClientCore.NO_DEADLINE, group.nowMicros());
+            read(turns.pick(cores), question.get());
             perform();
             start();
             return;
@@ -361,6 +357,15 @@ final class SimClient {
             ask(operations, true);
             start();
         }
+    }
+
+    private void read(ClientCore<Caller> core, RequestedOperation query) {
+        readAnswers.forget();
+        core.read(query, READER, deadlineMicros(), group.nowMicros());
+    }
+
+    private long deadlineMicros() {
+        return group.nowMicros() + pace.timeoutMicros();
     }
 
     /** Replaces one instance by a new one, unless the actor needs an answer that may be lost with it. */
@@ -388,7 +393,7 @@ final class SimClient {
         for (RequestedOperation operation : operations) {
             Caller caller = Caller.of(question, callers.size(), operation);
             callers.add(caller);
-            core.add(caller.operation(), caller, fate == 0 ? group.nowMicros() + waitMicros : ClientCore.NO_DEADLINE);
+            core.add(caller.operation(), caller, fate == 0 ? group.nowMicros() + waitMicros : deadlineMicros());
         }
         if (fate == 1) {
             group.after(waitMicros, () -> cancel(core, callers));
@@ -418,7 +423,9 @@ final class SimClient {
             if (call.sent().isPresent()) {
                 group.reach(Mark.CALL_INDETERMINATE);
                 retrying.put(caller, core);
-                var unused = core.retry(call.sent().get(), ClientCore.NO_DEADLINE, group.nowMicros());
+                var unused = core.retry(call.sent().get(), deadlineMicros(), group.nowMicros());
+            } else if (caller.equals(READER)) {
+                reading.ifPresent(open -> read(core, open.query()));
             } else {
                 group.reach(Mark.CALL_NOT_SENT);
                 notSent.reportedNotSent(caller.operation());
@@ -428,9 +435,9 @@ final class SimClient {
         core.flush(group.nowMicros());
     }
 
-    private static void sendAsNew(ClientCore<Caller> core, Caller caller) {
+    private void sendAsNew(ClientCore<Caller> core, Caller caller) {
         Caller next = Caller.of(caller.question(), caller.index(), caller.operation());
-        core.add(next.operation(), next, ClientCore.NO_DEADLINE);
+        core.add(next.operation(), next, deadlineMicros());
     }
 
     private void performEffectsOf(ClientCore<Caller> core) {
@@ -438,6 +445,9 @@ final class SimClient {
         for (ClientEffect<Caller> effect : core.takeEffects()) {
             if (effect instanceof ClientEffect.Withdrawn<Caller> call) {
                 expired.add(call);
+            } else if (effect instanceof ClientEffect.Shed<Caller> shed) {
+                group.reach(Mark.CALL_SHED);
+                expired.add(new ClientEffect.Withdrawn<>(shed.caller(), Optional.empty(), /* wasOverloaded= */ true));
             } else {
                 perform(effect);
             }
@@ -475,6 +485,9 @@ final class SimClient {
             byzantine.remember(bytes);
             Envelope envelope =
                     group.identities().envelopes().check(bytes).toOptional().orElseThrow();
+            if (envelope.deadlineMicros() < 0) {
+                group.reach(Mark.ENVELOPE_WITHDRAWN);
+            }
             notSent.signed(envelope, send.operations());
             group.publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
             send.leader().ifPresentOrElse(leader -> send(leader, bytes), () -> send(bytes));

@@ -10,6 +10,7 @@ import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.FaultFreePeriod;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.report.SimReport.Marks;
@@ -24,6 +25,9 @@ import org.kingcobra.sim.workload.Workload;
  * time every correct client must get its replies and all correct replicas must converge.
  */
 public final class SimRun {
+    /** The clients have a short timeout in one run of this many. */
+    private static final int ONE_IN_SHORT_TIMEOUTS = 4;
+
     /** The longest leader timeout, as a multiple of the first (docs/explanation/protocol.md, section 8). */
     private static final int TIMEOUT_FACTOR_MAX = 64;
 
@@ -45,6 +49,9 @@ public final class SimRun {
         ClientLoad load = scenario.load();
         Size size = new Size(load.clients(), load.operationsPerClient(), load.operationsPerEnvelope());
         ClientPace pace = ClientPace.of(load.thinkMicros(), scenario.settings()).withInstances(load.instances());
+        if (RandomStream.named(scenario.seed(), "timeouts").below(ONE_IN_SHORT_TIMEOUTS) == 0) {
+            pace = pace.withShortTimeout();
+        }
         this.scenario = scenario;
         this.group = new SimGroup(
                 scenario.seed(),

@@ -64,7 +64,7 @@ final class DistantRun implements Workload, Session {
 
     private DistantRun(String geography, int bytes, long thinkMicros, int inFlight, int seconds) {
         operation = new RequestedOperation(Mount.FIRST_TAG, ByteString.copyFromUtf8("x".repeat(bytes)));
-        pace = new ClientPace(thinkMicros, SECOND, 8 * SECOND, inFlight, 1);
+        pace = new ClientPace(thinkMicros, SECOND, 15 * SECOND, inFlight, 1);
         fromMicros = thinkMicros == 0 ? 0 : WARM_UP_MICROS;
         untilMicros = fromMicros + seconds * SECOND;
         Scenario.Deployment deployment =
