@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,14 +24,8 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Routing;
-import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.model.Decoded;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /** A client's choice of the receivers, of the repliers, and of the signatures that it checks (rule 23). */
@@ -41,11 +34,9 @@ class ClientRoutingTest {
     private static final List<Integer> ALL = List.of(0, 1, 2, 3);
     private static final long ROUND_TRIP_MICROS = 1_000;
 
-    private final Set<Integer> unlinked = new TreeSet<>();
+    private final FakeClientIo io = new FakeClientIo();
     private final List<ClientEffect<String>> effects = new ArrayList<>();
     private ClientCore<String> core;
-    private boolean drawsAudit;
-    private int verifications;
     private long nowMicros;
 
     ClientRoutingTest() {
@@ -55,11 +46,7 @@ class ClientRoutingTest {
 
     private ClientCore<String> newCore(boolean verifiesAll) {
         return new ClientCore<>(
-                new Io(),
-                new ClientCore.Settings(8, 1, 1 << 20, 1_000_000, 15_000_000, 0, true, verifiesAll),
-                ALICE,
-                0,
-                1);
+                io, new ClientCore.Settings(8, 1, 1 << 20, 1_000_000, 15_000_000, 0, true, verifiesAll), ALICE, 0, 1);
     }
 
     /** The first envelope goes to all, and all report that replica 0 leads. */
@@ -70,7 +57,7 @@ class ClientRoutingTest {
         nowMicros += ROUND_TRIP_MICROS;
         ALL.forEach(replica -> answer(first, replica, "true"));
         take();
-        verifications = 0;
+        io.verifications = 0;
     }
 
     private record Sent(long number, OptionalInt leader, List<Integer> named) {}
@@ -154,7 +141,7 @@ class ClientRoutingTest {
         assertEquals(2, sent.named.size());
         assertEquals(List.of(), asked());
         assertTrue(isAnswered());
-        assertEquals(0, verifications);
+        assertEquals(0, io.verifications);
         assertFalse(core.listensTo(0, sent.number, nowMicros), "no further answer is awaited");
         assertEquals(allBut(sent.named), call().named);
     }
@@ -216,10 +203,10 @@ class ClientRoutingTest {
         answerUnsigned(next, faulty);
         core.receive(
                 faulty, Replies.forged(faulty, next.number, Replies.reply(ALICE.id(), next.number, "junk")), nowMicros);
-        verifications = 0;
+        io.verifications = 0;
         next.named.forEach(replica -> answer(next, replica, "true"));
         assertEquals(List.of(), asked());
-        assertEquals(0, verifications);
+        assertEquals(0, io.verifications);
     }
 
     @Test
@@ -250,14 +237,14 @@ class ClientRoutingTest {
 
         take();
         assertTrue(isAnswered());
-        assertEquals(3, verifications);
+        assertEquals(3, io.verifications);
         assertEquals(
                 faulty, ((ClientEffect.Blame<String>) effects.get(0)).fault().replica());
     }
 
     @Test
     void aRandomAuditShowsOnlyAfterTheNamedReplicasHaveAnswered() {
-        drawsAudit = true;
+        io.drawsAudit = true;
 
         Sent sent = call();
 
@@ -265,7 +252,7 @@ class ClientRoutingTest {
         List<Integer> others = asked();
         assertEquals(allBut(sent.named), others);
         others.forEach(replica -> answer(sent, replica, "true"));
-        assertEquals(4, verifications);
+        assertEquals(4, io.verifications);
     }
 
     @Test
@@ -273,15 +260,15 @@ class ClientRoutingTest {
         nowMicros += ClientCore.AUDIT_MICROS;
 
         assertEquals(ALL, call().named);
-        assertEquals(4, verifications);
+        assertEquals(4, io.verifications);
         assertEquals(2, call().named.size());
     }
 
     @Test
     void aReplicaThatSignsBadlyIsPassedOverAndGetsAnotherChance() {
-        drawsAudit = true;
+        io.drawsAudit = true;
         Sent sent = send();
-        drawsAudit = false;
+        io.drawsAudit = false;
         int faulty = sent.named.get(0);
         answerUnsigned(sent, faulty);
         allBut(List.of(faulty)).forEach(replica -> answer(sent, replica, "true"));
@@ -361,7 +348,7 @@ class ClientRoutingTest {
     @Test
     void aClosedLinkToTheLeaderSendsToAllAtOnce() {
         send();
-        unlinked.add(0);
+        io.unlinked.add(0);
 
         core.unlinked(0);
 
@@ -373,7 +360,7 @@ class ClientRoutingTest {
     void aReplicaWithAClosedLinkLeavesTheChoiceAtOnce() {
         Sent sent = send();
         int dead = sent.named.get(1);
-        unlinked.add(dead);
+        io.unlinked.add(dead);
 
         core.unlinked(dead);
 
@@ -452,63 +439,5 @@ class ClientRoutingTest {
 
         assertEquals(OptionalInt.empty(), sent.leader);
         assertEquals(ALL, sent.named);
-    }
-
-    private final class Io implements ClientCore.ClientIo<String> {
-        @Override
-        public Genesis genesis() {
-            return Replies.GENESIS;
-        }
-
-        @Override
-        public Optional<Digest> historyId() {
-            return Optional.of(Replies.GENESIS.groupId());
-        }
-
-        @Override
-        public Configuration configuration() {
-            return Configuration.first(Replies.GENESIS.replicas());
-        }
-
-        @Override
-        public long freshOperation() {
-            return 1;
-        }
-
-        @Override
-        public long agreedTimeMicros() {
-            return 0;
-        }
-
-        @Override
-        public Decoded<Verified> verify(SignedReply reply) {
-            verifications++;
-            return Replies.verify(reply);
-        }
-
-        @Override
-        public boolean isLinked(int replica) {
-            return !unlinked.contains(replica);
-        }
-
-        @Override
-        public int draw(int bound) {
-            return drawsAudit ? 0 : 1;
-        }
-
-        @Override
-        public long pastBytesMax() {
-            return 1 << 20;
-        }
-
-        @Override
-        public String successor(String caller) {
-            return caller;
-        }
-
-        @Override
-        public String nobody() {
-            return "nobody";
-        }
     }
 }

@@ -52,6 +52,23 @@ class DeadlinesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCommandAndItsWithdrawalBothGetTheAnswerOfTheFirst(boolean isWithdrawalFirst) {
+        group.advanceTo(START_MICROS);
+        ByteString command = signedAt(START_MICROS, new Pay());
+        ByteString withdrawal = new EnvelopeSigner(ServiceHarness.groupId(), ALICE, 7)
+                .signWithdrawal(
+                        1, 1, List.of(new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new Pay()))))
+                .orElseThrow();
+
+        List<Reply> replies = group.order(isWithdrawalFirst ? withdrawal : command);
+
+        GovernedExecutor.expect(isWithdrawalFirst ? CoreStatus.DEADLINE_EXCEEDED : CoreStatus.DONE, replies.get(0));
+        assertEquals(replies, group.order(isWithdrawalFirst ? command : withdrawal));
+        assertEquals(isWithdrawalFirst ? 1 : 2, group.client(ALICE).call(new Pay()));
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {2, 10, 11, 30})
     void aRepeatFromTheEndOfTheRetentionNeverPaysAgain(int heldMinutes) {
         group.advanceTo(START_MICROS);

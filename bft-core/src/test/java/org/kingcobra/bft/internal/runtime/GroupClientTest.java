@@ -43,6 +43,9 @@ class GroupClientTest {
             .withEnvelopeBytes(1_000)
             .withTimeout(Duration.ofSeconds(10));
 
+    /** With it, the initial concurrency limit exceeds the window. */
+    private static final Duration LONG_TIMEOUT = Duration.ofHours(6);
+
     private static final Reply AHEAD = Reply.refused(CoreStatus.AHEAD);
 
     private final FakeGroup group = new FakeGroup();
@@ -132,7 +135,7 @@ class GroupClientTest {
                 .withEnvelopeOperations(full)
                 .withEnvelopeBytes(Limits.ENVELOPE_BYTES_MAX / 2)
                 .withLinger(Duration.ofNanos(1_000))
-                .withTimeout(Duration.ofSeconds(10)));
+                .withTimeout(LONG_TIMEOUT));
         submit(client, 2 * full + 1);
         group.timers.get(0).run();
         assertEquals(List.of(full, full - RECALL_NUMBERS), sizes());
@@ -148,10 +151,10 @@ class GroupClientTest {
                 .withEnvelopeOperations(full)
                 .withEnvelopeBytes(Limits.ENVELOPE_BYTES_MAX / 2)
                 .withLinger(Duration.ofNanos(1_000))
-                .withTimeout(Duration.ofSeconds(10)));
+                .withTimeout(LONG_TIMEOUT));
         List<CompletableFuture<Reply>> replies = submit(client, 2 * full + 1);
         group.timers.get(0).run();
-        client.onTimer(after(10_001));
+        client.onTimer(after((int) LONG_TIMEOUT.toMillis() + 1));
         assertTrue(replies.get(0).isCompletedExceptionally());
         submit(client, RECALL_NUMBERS + 1);
         List.copyOf(group.timers).forEach(Runnable::run);

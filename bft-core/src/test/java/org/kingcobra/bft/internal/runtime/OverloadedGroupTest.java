@@ -71,7 +71,7 @@ class OverloadedGroupTest {
                         .withEnvelopesInFlight(10_000)
                         .withEnvelopeOperations(1)
                         .withRetryInterval(Duration.ofMillis(NEVER_MILLIS))
-                        .withTimeout(Duration.ofMillis(NEVER_MILLIS)));
+                        .withTimeout(Duration.ofDays(1)));
         List<CompletableFuture<Reply>> replies = new ArrayList<>();
         try (ContractGroup contract = new ContractGroup(4, options, this::holding);
                 Client client = contract.client()) {
