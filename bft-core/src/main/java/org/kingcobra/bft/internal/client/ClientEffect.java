@@ -46,7 +46,7 @@ public sealed interface ClientEffect<C> {
      *
      * @param first the first operation; the others have the following numbers
      * @param callers one for each reply
-     * @param leaf the encoded answer; empty if a quorum has reported that the envelope has expired
+     * @param leaf the encoded answer; empty if the envelope has expired, or was answered as part of a longer one
      */
     record Answered<C>(OperationId first, List<C> callers, List<Reply> replies, ByteString leaf)
             implements ClientEffect<C> {

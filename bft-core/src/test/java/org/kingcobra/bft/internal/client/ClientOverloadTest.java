@@ -155,6 +155,22 @@ class ClientOverloadTest {
     }
 
     @Test
+    void aLaterAnswerToTheWholeEnvelopeAlsoAnswersItsRest() {
+        call("ran", "put off");
+        answer(1, DONE, Reply.refused(CoreStatus.AHEAD));
+        core.receive(3, Replies.signed(3, 2, Replies.reply(ALICE.id(), 1, "done", "false")), nowMicros);
+        assertEquals(1, all(ClientEffect.Answered.class).size());
+
+        for (int replica = 0; replica < 2; replica++) {
+            core.receive(replica, Replies.signed(replica, 2, Replies.reply(ALICE.id(), 1, "done", "later")), nowMicros);
+        }
+
+        ClientEffect.Answered<?> rest = all(ClientEffect.Answered.class).get(1);
+        assertEquals(List.of("put off"), rest.callers());
+        assertEquals(List.of(Reply.done("later")), rest.replies());
+    }
+
+    @Test
     void theRestOfAnEnvelopeThatTheGroupExecutesTooSlowlyIsWithdrawn() {
         call("ran", "put off");
         nowMicros += 2 * SECOND;

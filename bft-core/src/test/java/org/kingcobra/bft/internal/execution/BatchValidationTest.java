@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -89,6 +90,26 @@ class BatchValidationTest {
     void aBatchOfNewEnvelopesAndAnEmptyOneAreValid() {
         assertEquals(Verdict.VALID, judge(1, envelope(ALICE, 1, 1), envelope(ALICE, 2, 1)));
         assertEquals(Verdict.VALID, judge(1));
+    }
+
+    @Test
+    void onlyAWithdrawalThatRunsNothingWaitsInAnotherQueueThanItsKey() {
+        EnvelopeSigner signer = new EnvelopeSigner(GENESIS.groupId(), ALICE);
+        RequestedOperation command = new RequestedOperation(Register.TAG, ByteString.copyFromUtf8("a"));
+        RequestedOperation read =
+                new RequestedOperation(CoreCommands.TAG, CoreCommands.read(Register.TAG, ByteString.EMPTY));
+        ByteString withdrawal = signer.signWithdrawal(1, 1, List.of(command)).orElseThrow();
+        ByteString disguised = signer.at(-1 - Limits.ENVELOPE_LIFETIME_MICROS).sign(1, 1, List.of(command, read));
+
+        assertEquals(
+                List.of(false, true),
+                Stream.of(withdrawal, disguised)
+                        .map(bytes -> validation
+                                .admits(bytes, Digest.of(bytes))
+                                .account()
+                                .orElseThrow())
+                        .map(ALICE.id()::equals)
+                        .toList());
     }
 
     @Test

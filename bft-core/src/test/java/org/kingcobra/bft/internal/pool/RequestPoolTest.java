@@ -110,6 +110,21 @@ class RequestPoolTest {
     }
 
     @Test
+    void aWithdrawalDoesNotMakeTheCommandsOfItsKeySeemCheap() {
+        Leader leader = new Leader(64, text -> CLIENT_STEPS_MAX);
+        add(leader.pool, "a 1");
+        leader.executeOne();
+        Request withdrawal = request("withdrawals of a");
+        leader.pool.add(withdrawal, 1);
+        EnvelopeWork work = new EnvelopeWork(withdrawal.digest(), request("a").account(), 16, 0, true, true);
+
+        leader.pool.executed(2, List.of(withdrawal.digest()), List.of(work), 2);
+
+        add(leader.pool, "a 2", "a 3");
+        assertEquals(List.of("a 2"), texts(leader.pool.take(3)));
+    }
+
+    @Test
     void theLongestQueueDropsItsNewestEnvelope() {
         RequestPool pool = new RequestPool(4, 64, 1_024);
         assertEquals(List.of("a 5"), add(pool, "a 1", "a 2", "a 3", "a 4", "a 5"));
