@@ -355,9 +355,11 @@ public interface Client extends AutoCloseable {
 
     /**
      * Returns whether the group is signaling overload to this client. The client then slows down and resends
-     * automatically. An application can use this signal to shed load before its calls time out.
+     * automatically. It fails the calls that cannot finish in time with a {@link NotSentException}. An application can
+     * use this signal to reject requests even earlier.
      *
-     * @return {@code true} if f+1 replicas have answered BUSY to an operation that is still pending
+     * @return {@code true} if f+1 replicas have answered BUSY to an operation that is still pending, or if the
+     *     client has shed a call within its last retry interval
      */
     default boolean isGroupOverloaded() {
         return false;

@@ -3,8 +3,8 @@ package org.kingcobra.bft;
 import org.apiguardian.api.API;
 
 /**
- * Thrown when a call has had no effect and never will, so it is safe to repeat. Either a command was never sent, or a
- * query received no answer. The message states the cause.
+ * Thrown when a call has had no effect and never will, so it is safe to repeat. A command was never sent or the group
+ * has confirmed its withdrawal, or a query received no answer. The message states the cause.
  */
 @API(status = API.Status.STABLE)
 public final class NotSentException extends ClientException {

@@ -22,7 +22,7 @@ final class ClientMeters implements MeterBinder {
                 .description("1 while the group answers this client")
                 .register(registry);
         Gauge.builder("kingcobra.client.overloaded", () -> client.isGroupOverloaded() ? 1 : 0)
-                .description("1 while the group answers BUSY")
+                .description("1 while the group answers BUSY, or the client sheds calls")
                 .register(registry);
         new FaultMeters(client).bindTo(registry);
     }
