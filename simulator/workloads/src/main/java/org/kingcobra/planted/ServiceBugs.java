@@ -170,10 +170,7 @@ final class ServiceBugs {
                 bug(
                         "old-announcement-returns",
                         "a leader can bring back an announcement that its replica has replaced",
-                        in(
-                                "execution.CoreCommands",
-                                "return isLatest && announcedThisBatch",
-                                "return announcedThisBatch")));
+                        in("execution.CoreCommands", "!isLatest || !announcedThisBatch", "!announcedThisBatch")));
     }
 
     static List<PlantedBug> services() {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.state.Codec;
@@ -53,8 +54,8 @@ public final class NumberedMap<V> {
 
     private Optional<Map.Entry<Long, V>> endIn(long from, long until, boolean isReversed) {
         KeyBounds range = new KeyBounds(SortKey.of(from), SortKey.of(until));
-        return Optional.ofNullable(Iterators.getNext(map.entries(range, isReversed), null))
-                .map(this::decoded);
+        Iterator<Map.Entry<SortKey, ByteString>> entries = map.entries(range, isReversed);
+        return entries.hasNext() ? Optional.of(decoded(entries.next())) : Optional.empty();
     }
 
     /** Removes the entry with this number, which must exist. */

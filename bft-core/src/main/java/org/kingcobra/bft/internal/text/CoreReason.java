@@ -55,8 +55,8 @@ public enum CoreReason implements Reason {
     CLIENT_STORAGE_FULL("storage quota exceeded: this client would hold {0} bytes, with {1} left free"),
     SERVICE_CAPACITY_REACHED(
             "the service's storage is full: remove entries, or raise the service's capacity in a new version"),
-    GROUP_CAPACITY_REACHED(
-            "the group's storage is full: remove entries, or raise its limit with kingcobra govern set storedMebibytesMax=N"),
+    GROUP_CAPACITY_REACHED("the group's storage is full: remove entries, or give the replicas a larger heap and raise"
+            + " storedMebibytesMax with kingcobra govern set or ReplicaGroup.changeSetting"),
     NET_EVENT("event {0}.{1}"),
     PARTY_HAS_NOT_LEFT("expected a party that has left the group"),
     NO_SUCH_MAP("expected a typed service and one of its maps [{0}]; other maps cannot be freed"),

@@ -241,11 +241,11 @@ class FoundingCommandsTest {
     void approversReadTheNameAndTheValueOfASetting() {
         Client client =
                 ServiceHarness.ofParties(PARTIES, 3, Services.mount(Shop::new)).client("a");
-        SettingLines settings = new SettingLines(ChangeSetting.active(client), Set.of("bond"));
-        assertEquals("shop.price=1", settings.list());
-        assertTrue(assertThrows(IllegalArgumentException.class, () -> settings.request("bond=1"))
+        SettingLines settings = new SettingLines(ChangeSetting.active(client), Set.of("arbiters"));
+        assertEquals("requestIdBytes=0\nrequestIdSeconds=86400\nshop.price=1", settings.list());
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> settings.request("arbiters=1"))
                 .toString()
-                .contains("bond is fixed"));
+                .contains("arbiters is fixed"));
         client.execute(NamedRequest.TAG, settings.request("shop.price=2"));
         assertEquals(
                 "proposal 1: shop.ChangeSetting {\"name\":\"shop.price\",\"value\":\"2\"}",
