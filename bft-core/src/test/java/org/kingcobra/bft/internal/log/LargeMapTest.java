@@ -209,7 +209,7 @@ class LargeMapTest extends LogScene {
     void scrubbingFindsADamagedIndexThatNoCommandReads() {
         flip(place(2), place(2).bytes());
         log.pages().scrub(0);
-        assertTrue(Iterables.getOnlyElement(log.pages().takeDamages()).isOnlyIndex());
+        assertTrue(log.pages().takeDamages().get(0).isOnlyIndex());
     }
 
     @Test

@@ -215,7 +215,7 @@ class RunMapProperties {
             }
             writtenBytes += endBatch(map, journal);
         }
-        assertTrue(writtenBytes < 16_000 * SMALL.size(), writtenBytes + " bytes");
+        assertTrue(writtenBytes < 16_000L * SMALL.size(), writtenBytes + " bytes");
     }
 
     /** Scattered removals come first, and later ones close the spaces between them. */
