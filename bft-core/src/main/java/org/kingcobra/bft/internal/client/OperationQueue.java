@@ -23,6 +23,10 @@ final class OperationQueue<C> {
             this(operation, caller, deadlineMicros, false, false);
         }
 
+        boolean isRetried() {
+            return isAbandoned && deadlineMicros != ClientCore.NO_DEADLINE;
+        }
+
         Asked<C> leftTo(C successor, long newDeadlineMicros) {
             return new Asked<>(
                     operation, successor, newDeadlineMicros, /* wantsReceipt= */ false, /* isAbandoned= */ true);

@@ -14,6 +14,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -123,6 +124,21 @@ class ClientOverloadTest {
 
         busy(replicas, 1);
         busy(replicas, 1);
+
+        assertEquals(expected, withdrawals().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void aCommandWhoseCallerHasGivenUpIsWithdrawnUnlessItIsRetried(boolean isRetried, int expected) {
+        call("caller");
+        OperationId operation = core.withdraw("caller").orElseThrow().sent().orElseThrow();
+        if (isRetried) {
+            assertEquals("caller", core.retry(operation, TIMEOUT_MICROS, nowMicros));
+        }
+        nowMicros += 2 * SECOND;
+
+        busy(2, 1);
 
         assertEquals(expected, withdrawals().size());
     }
