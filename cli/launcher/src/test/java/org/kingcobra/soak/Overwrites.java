@@ -1,6 +1,7 @@
 package org.kingcobra.soak;
 
-import com.google.common.base.Throwables;
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.soak.VersionedRows.Overwrite;
 import org.kingcobra.soak.VersionedRows.Read;
 
@@ -27,9 +29,9 @@ final class Overwrites {
     private final SplittableRandom random = new SplittableRandom(Long.getLong("kingcobra.seed", 1));
     private final Semaphore window = new Semaphore(COMMANDS_IN_FLIGHT);
 
-    // By row: the writes that were answered, those that have failed, and the mark of the newest answered one.
+    // By row: the writes that were answered, those with an unknown outcome, and the mark of the newest answer.
     private final int[] answered;
-    private final int[] failed;
+    private final int[] unknown;
     private final long[] newestMark;
 
     private final Map<String, Integer> failures = new TreeMap<>();
@@ -41,7 +43,7 @@ final class Overwrites {
     Overwrites(Client client, int rows) {
         this.client = client;
         answered = new int[rows];
-        failed = new int[rows];
+        unknown = new int[rows];
         newestMark = new long[rows];
     }
 
@@ -78,7 +80,7 @@ final class Overwrites {
                 .thenAccept(answer -> recordAnswer(keys, answer.orThrow().all(), System.nanoTime() - start))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        recordFailure(keys, Throwables.getRootCause(failure));
+                        recordFailure(keys, requireNonNullElse(failure.getCause(), failure));
                     }
                     window.release();
                 });
@@ -96,7 +98,9 @@ final class Overwrites {
 
     private synchronized void recordFailure(List<Integer> keys, Throwable failure) {
         failures.merge(failure.getClass().getSimpleName(), 1, Integer::sum);
-        keys.forEach(key -> failed[key]++);
+        if (!(failure instanceof NotSentException)) {
+            keys.forEach(key -> unknown[key]++);
+        }
     }
 
     synchronized long answeredCommands() {
@@ -115,7 +119,7 @@ final class Overwrites {
     /** Reads each row that a command has named, and returns those whose version or data no order of the writes explains. */
     synchronized List<Integer> wrongRows() {
         List<Integer> written = IntStream.range(0, answered.length)
-                .filter(key -> answered[key] + failed[key] > 0)
+                .filter(key -> answered[key] + unknown[key] > 0)
                 .boxed()
                 .toList();
         List<Integer> wrong = new ArrayList<>();
@@ -130,12 +134,12 @@ final class Overwrites {
         return wrong;
     }
 
-    /** A failed write may have taken effect, but only once. */
+    /** A write with an unknown outcome may have taken effect, but only once. */
     private boolean isExplained(int key, long mark) {
         long version = mark >> Integer.SIZE;
         boolean isNewestAnswered = answered[key] > 0 && version <= newestMark[key] >> Integer.SIZE;
         return version >= answered[key]
-                && version <= answered[key] + failed[key]
+                && version <= answered[key] + unknown[key]
                 && (!isNewestAnswered || mark == newestMark[key]);
     }
 }
