@@ -12,7 +12,7 @@ import org.kingcobra.bft.service.GroupSetting;
 
 /**
  * The rules of the court that are group settings. A change applies only to what begins later: a member keeps the least
- * bond of its last {@code Join}, and an order or a case keeps its {@link CaseTerms}.
+ * bond with which it joined, and an order or a case keeps its {@link CaseTerms}.
  */
 final class CourtSettings {
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?");

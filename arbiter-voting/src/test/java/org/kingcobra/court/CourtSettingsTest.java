@@ -39,6 +39,8 @@ class CourtSettingsTest {
     void aHigherBondBindsOnlyThoseWhoJoinLater() {
         set("bond", "200").orThrow();
         assertEquals(Standing.GOOD, seller.record().standing());
+        seller.client.call(new Join("seller"));
+        assertEquals(100, seller.record().bond());
         Party newcomer = court.party("newcomer", 200);
         assertRefused(CourtStatus.BOND_TOO_SMALL, newcomer.client, new Join("newcomer", Optional.of(100L)));
         newcomer.client.call(new Join("newcomer"));

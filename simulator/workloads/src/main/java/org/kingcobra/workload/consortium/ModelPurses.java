@@ -25,7 +25,7 @@ final class ModelPurses {
     final Sums free = new Sums();
     final Sums bonds = new Sums();
 
-    /** The group setting, and its value when each member last joined. */
+    /** The group setting, and the lowest value at which each member has joined. */
     final ModelJournal.Cell<Long> leastBond;
 
     final Sums leastBonds = new Sums();
@@ -89,12 +89,13 @@ final class ModelPurses {
     }
 
     void join(ClientId key, Join join) {
-        long least = Math.max(leastBond.get(), bonds.of(key));
+        long own = leastBonds.of(key) == 0 ? leastBond.get() : Math.min(leastBond.get(), leastBonds.of(key));
+        long least = Math.max(own, bonds.of(key));
         long bond = join.bond().orElse(least);
         unless(bond >= least, CourtStatus.BOND_TOO_SMALL);
         take(key, bond - bonds.of(key));
         bonds.add(key, bond - bonds.of(key));
-        leastBonds.add(key, leastBond.get() - leastBonds.of(key));
+        leastBonds.add(key, own - leastBonds.of(key));
     }
 
     void received(Payment payment) {
