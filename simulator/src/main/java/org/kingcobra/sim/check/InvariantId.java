@@ -46,7 +46,8 @@ public enum InvariantId {
     PARTY_SHARES("no party within its share is refused, kept waiting, or loses data"),
     ONE_VOTE("no party has more than one vote in any configuration"),
     ERASURE("an erasure removes the bytes of removed data, and nothing else"),
-    SLOW_DISK("a replica whose disk alone is slow does not lead, and no leader is blamed for it");
+    SLOW_DISK("a replica whose disk alone is slow does not lead, and no leader is blamed for it"),
+    ONE_SNAPSHOT("a lagging replica replays the log, and fetches a state only if its peers do not supply its next batch");
 
     private final String statement;
 

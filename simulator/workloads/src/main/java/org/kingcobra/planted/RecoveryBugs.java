@@ -62,7 +62,7 @@ final class RecoveryBugs {
                         "files of the log that are not needed any more stay on the disk",
                         new Edit(
                                 "org.kingcobra.bft.internal.log.ReplicaLog",
-                                "deletions.add(new Deletion(writes, file));",
+                                "deletions.add(new Deletion(writes, removal));",
                                 "")));
     }
 
@@ -75,6 +75,15 @@ final class RecoveryBugs {
                                 "org.kingcobra.bft.internal.log.WriteBarrier",
                                 "unwritten.add(() -> write(state));",
                                 "unwritten.add(() -> write(state) || true);")),
+                bug(
+                        "snapshot-at-each-leader-change",
+                        "a replica that is replaying its peers' logs fetches another state at each leader change",
+                        new Edit(
+                                ORDER + "LeaderChange",
+                                "for (Certificate decision : body.executed()) {",
+                                "body.stable().filter(stable -> stable.sequence() > state.instances.executed())"
+                                        + ".ifPresent(stable -> state.emit(new Effect.Behind(stable, state.instances.delivered())));"
+                                        + " for (Certificate decision : body.executed()) {")),
                 bug(
                         "decision-of-a-peer-believed",
                         "a peer's decision is accepted without a check of its certificate",

@@ -29,7 +29,7 @@ public final class Erasure {
     private static final long GRACE_MICROS = 30_000_000;
 
     /** A replica deletes its last old segment at the third checkpoint, and has written that one by the fourth. */
-    private static final int CHECKPOINTS = 4;
+    public static final int CHECKPOINTS = 4;
 
     private static final int BATCH_STEPS_MAX = 1 << 19;
     private static final int ENTRY_STEPS = 128;

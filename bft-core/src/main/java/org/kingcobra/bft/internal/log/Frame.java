@@ -55,6 +55,13 @@ record Frame(FrameKind kind, long position, int previous, int checksum, ByteStri
         return afterMagic.put(kind.code()).putInt(length).putLong(position).putInt(previous);
     }
 
+    /** The size that the header of a frame claims for it; 0 if the header is incomplete. */
+    static long bytesOf(byte[] header) {
+        return header.length < HEADER_BYTES
+                ? 0
+                : (long) HEADER_BYTES + ByteBuffer.wrap(header).getInt(Long.BYTES + 1);
+    }
+
     /** The frame that begins at an offset, if an intact one does. */
     static Optional<Frame> at(ByteString bytes, int offset, long magic) {
         if (bytes.size() - offset < HEADER_BYTES) {

@@ -37,6 +37,7 @@ final class Recovery {
 
     private final LogSettings settings;
     private final SnapshotFiles snapshots;
+    private final RetainedSegments retained;
     private final NavigableSet<Long> files;
     private final TreeMap<Long, ReadSegment> readable = new TreeMap<>();
     private final List<LogRecord> records = new ArrayList<>();
@@ -52,6 +53,7 @@ final class Recovery {
     Recovery(Storage storage, LogSettings settings) {
         this.settings = settings;
         this.snapshots = new SnapshotFiles(storage, settings.owner());
+        this.retained = new RetainedSegments(storage, settings.segmentBytes());
         this.files = LogFiles.numbers(storage, LogFiles.SEGMENT);
         for (long index : files) {
             ByteString bytes = storage.read(SegmentWriter.file(index));
@@ -87,7 +89,7 @@ final class Recovery {
     }
 
     /** The recovered contents, and the point at which the log continues. */
-    record Result(Recovered recovered, LogEnd end, SnapshotFiles snapshots) {}
+    record Result(Recovered recovered, LogEnd end, SnapshotFiles snapshots, RetainedSegments retained) {}
 
     Result read() {
         if (readable.isEmpty()) {
@@ -124,13 +126,13 @@ final class Recovery {
         return new Result(
                 new Recovered(damage, reason, Optional.of(header.incarnation()), header.cut(), records, snapshot),
                 end,
-                snapshots);
+                snapshots, retained);
     }
 
     private Result nothing(Damage damage, String reason, Optional<Recovered.Snapshot> snapshot) {
         long lastPosition = Math.max(marked, chain.position());
         LogEnd end = LogEnd.none(files.isEmpty() ? -1 : files.last(), lastPosition, settings.salt(), starts());
-        return new Result(new Recovered(damage, reason, Optional.empty(), Cut.NONE, records, snapshot), end, snapshots);
+        return new Result(new Recovered(damage, reason, Optional.empty(), Cut.NONE, records, snapshot), end, snapshots, retained);
     }
 
     /**
@@ -184,31 +186,33 @@ final class Recovery {
     private void take(ReadSegment segment, List<LocatedFrame> frames) {
         long highest = 0;
         for (LocatedFrame located : frames) {
-            highest = Math.max(highest, take(located.frame()));
+            Frame frame = located.frame();
+            chain = Chain.endingIn(frame);
+            Optional<LogRecord> entry =
+                    frame.kind() == FrameKind.RECORD ? takeRecord(frame.payload()) : Optional.empty();
+            if (entry.isPresent()) {
+                int offset = Math.toIntExact(located.end() - frame.bytes());
+                SegmentHeader header = segment.header();
+                retained.add(entry.get(), new RetainedSegments.Place(header.index(), offset), frame.bytes(), header.salt());
+                highest = Math.max(highest, Retention.of(entry.get()).sequence());
+            }
         }
         segments.put(segment.header().index(), highest);
         last = Optional.of(segment);
     }
 
-    /** Takes a frame, and returns the sequence for which it is needed. */
-    private long take(Frame frame) {
-        chain = Chain.endingIn(frame);
-        return frame.kind() == FrameKind.RECORD ? takeRecord(frame.payload()) : 0;
-    }
-
-    private long takeRecord(ByteString record) {
+    private Optional<LogRecord> takeRecord(ByteString record) {
         Optional<LogRecord> entry = LogRecordCodec.decode(record);
         if (entry.isEmpty()) {
             lose("its log holds a malformed record in or after frame " + chain.position());
-            return 0;
+            return entry;
         }
         records.add(entry.get());
         if (entry.get() instanceof LogRecord.Decided decision) {
             decided.add(decision.decision().sequence());
         }
-        Retention.Need need = Retention.of(entry.get());
-        need.topic().ifPresent(topic -> newest.put(topic, entry.get()));
-        return need.sequence();
+        Retention.of(entry.get()).topic().ifPresent(topic -> newest.put(topic, entry.get()));
+        return entry;
     }
 
     /**

@@ -31,6 +31,9 @@ import org.kingcobra.bft.internal.util.FolderLock;
 final class ReplicaFolder implements Closeable {
     static final String LOCK = "lock";
 
+    /** The prefix of a {@linkplain Storage#retire retired} file. */
+    static final String RETIRED = "retained-";
+
     private static final int BUFFER_BYTES = 1 << 20;
 
     /** The number of syncs that may skip hints before one includes them. */
@@ -122,8 +125,8 @@ final class ReplicaFolder implements Closeable {
             }
         }
         files.remove(LOCK);
-        for (String spare : List.copyOf(files.tailMap(SPARE).keySet())) {
-            if (spare.startsWith(SPARE)) {
+        for (String spare : List.copyOf(files.keySet())) {
+            if (spare.startsWith(SPARE) || spare.startsWith(RETIRED)) {
                 Optional.ofNullable(files.remove(spare)).orElseThrow().delete();
             }
         }
@@ -208,6 +211,17 @@ final class ReplicaFolder implements Closeable {
         } else {
             file.delete();
         }
+    }
+
+    /** Renames a complete file, so that no recovery reads it, and frees its preallocated space. */
+    void retire(GrowingFile file) throws IOException {
+        flush();
+        hasUnsyncedNames = true;
+        unsynced.remove(file);
+        hints.remove(file);
+        reusable.remove(file);
+        file.moveTo(path.resolve(RETIRED + file.path.getFileName()));
+        file.close(true);
     }
 
     void reuseNoPresentFile() {

@@ -45,6 +45,7 @@ public final class ReplicaLog {
     private final SyncMarks marks;
     private final TileFiles tiles;
     private final VoteRing ring;
+    private final RetainedSegments retained;
 
     private Optional<SnapshotFiles.Writing> writing = Optional.empty();
     private Consumer<Consumer<Page>> pagesInUse = keep -> {};
@@ -74,14 +75,18 @@ public final class ReplicaLog {
     private record Unsynced(Certificate checkpoint, long writes) {}
 
     /** A file that is not needed once all writes up to a count are synced. */
-    private record Deletion(long afterWrites, String file) {}
+    private record Deletion(long afterWrites, Runnable removal) {}
 
     /** An opened log, and its recovered contents. */
     public record Opened(ReplicaLog log, Recovered recovered) {}
 
     private ReplicaLog(Storage storage, LogSettings settings, Recovery.Result found) {
         this.storage = storage;
-        this.writer = new SegmentWriter(storage, settings, found.end());
+        // The records of a damaged log belong to an earlier incarnation, so they are never served.
+        this.retained = found.recovered().damage().isComplete()
+                ? found.retained()
+                : new RetainedSegments(storage, settings.segmentBytes());
+        this.writer = new SegmentWriter(storage, settings, found.end(), retained);
         this.snapshots = found.snapshots();
         this.marks = new SyncMarks(storage);
         this.tiles = new TileFiles(storage);
@@ -181,6 +186,11 @@ public final class ReplicaLog {
         return tiles;
     }
 
+    /** The decided batches of this log, for lagging peers. */
+    public RetainedSegments decisions() {
+        return retained;
+    }
+
     /** The store for the pages of the replica's maps and downloads. */
     public PageFiles pages() {
         return snapshots.pages();
@@ -233,7 +243,7 @@ public final class ReplicaLog {
         if (outcome == Storage.Outcome.WRITTEN) {
             writes++;
             isAlive = true;
-            old.headSet(writer.index()).forEach(segment -> deleteOnceSynced(SegmentWriter.file(segment)));
+            old.headSet(writer.index()).forEach(this::releaseOnceSynced);
             deleteMarksBefore(writer.index());
             deleteAllSnapshotsButTheNewest();
         }
@@ -367,9 +377,12 @@ public final class ReplicaLog {
 
     /**
      * Frees space by deleting everything before the newest snapshot. Otherwise a disk with space for only two snapshots
-     * would never take another.
+     * would never take another. The segments for lagging peers go first.
      */
     private void freeSpace() {
+        if (dropRetained()) {
+            return;
+        }
         if (deletions.isEmpty() && !syncedSnapshots.isEmpty()) {
             long newest = syncedSnapshots.lastKey();
             if (newest > cutForSpaceAt && cut() == Storage.Outcome.WRITTEN) {
@@ -384,6 +397,13 @@ public final class ReplicaLog {
         if (deletions.isEmpty() && ring.shrink()) {
             writes++;
         }
+    }
+
+    /** Deletes the segments that only lagging peers need, to free space. Returns whether there was one. */
+    public boolean dropRetained() {
+        boolean hasDropped = retained.dropAll();
+        writes += hasDropped ? 1 : 0;
+        return hasDropped;
     }
 
     private boolean isKept(long sequence) {
@@ -407,7 +427,7 @@ public final class ReplicaLog {
     private void deleteSegmentsBefore(long begin) {
         LogFiles.numbers(storage, LogFiles.SEGMENT)
                 .headSet(begin)
-                .forEach(segment -> deleteOnceSynced(SegmentWriter.file(segment)));
+                .forEach(this::releaseOnceSynced);
         deleteMarksBefore(begin);
     }
 
@@ -428,7 +448,15 @@ public final class ReplicaLog {
 
     /** Removes a file when everything that was written up to now is on disk. */
     void deleteOnceSynced(String file) {
-        deletions.add(new Deletion(writes, file));
+        onceSynced(() -> storage.delete(file));
+    }
+
+    private void releaseOnceSynced(long segment) {
+        onceSynced(() -> retained.release(segment));
+    }
+
+    private void onceSynced(Runnable removal) {
+        deletions.add(new Deletion(writes, removal));
     }
 
     /** Notes that a sync of the storage begins now. Pass the result to {@link #synced}. */
@@ -490,7 +518,7 @@ public final class ReplicaLog {
 
     private void deleteDueFiles() {
         while (!deletions.isEmpty() && deletions.peek().afterWrites() <= synced) {
-            storage.delete(deletions.poll().file());
+            deletions.remove().removal().run();
             writes++;
         }
     }

@@ -24,6 +24,7 @@ import org.kingcobra.bft.internal.message.LogRecordCodec;
 final class SegmentWriter {
     private final Storage storage;
     private final LogSettings settings;
+    private final RetainedSegments retained;
     private final TreeMap<Long, Long> segments;
     private final TreeMap<RecordTopic, LogRecord> newest;
     private Chain chain;
@@ -39,7 +40,8 @@ final class SegmentWriter {
     private String openFile = "";
     private boolean hasBegun;
 
-    SegmentWriter(Storage storage, LogSettings settings, LogEnd end) {
+    SegmentWriter(Storage storage, LogSettings settings, LogEnd end, RetainedSegments retained) {
+ this.retained = retained;
         this.storage = storage;
         this.settings = settings;
         this.segments = new TreeMap<>(end.segments());
@@ -82,6 +84,7 @@ final class SegmentWriter {
         Frame frame = chain.next(FrameKind.RECORD, LogRecordCodec.encode(entry, settings.format()));
         Storage.Outcome outcome = storage.append(openFile, frame.encode(salt));
         if (outcome == Storage.Outcome.WRITTEN) {
+            retained.add(entry, new RetainedSegments.Place(index, Math.toIntExact(bytes)), frame.bytes(), salt);
             chain = Chain.endingIn(frame);
             bytes += frame.bytes();
             Retention.Need need = Retention.of(entry);

@@ -34,6 +34,19 @@ public interface Storage {
     /** Removes a file if it exists. */
     void delete(String file);
 
+    /**
+     * Removes a file from {@link #files} as {@link #delete} does, but keeps its bytes for {@link #read(String, int, int)}.
+     * They are freed by {@link #delete} or by a restart. A storage that serves no peer need not keep them.
+     */
+    default void retire(String file) {
+        delete(file);
+    }
+
+    /** The space that further writes can take. */
+    default long freeBytes() {
+        return Long.MAX_VALUE;
+    }
+
     SortedSet<String> files();
 
     /** The whole file as the device returns it, which may be corrupt. It is empty if the file is missing. */
@@ -44,7 +57,7 @@ public interface Storage {
         return read(file).size();
     }
 
-    /** At most {@code length} bytes of one append to a page file, written or still queued. Fewer if it ends earlier, and none if it is missing. */
+    /** At most {@code length} bytes of one append, which may still be queued only for a page file. Fewer if it ends earlier, and none if it is missing. */
     default byte[] read(String file, int offset, int length) {
         return TileStore.slice(read(file), offset, length).toByteArray();
     }

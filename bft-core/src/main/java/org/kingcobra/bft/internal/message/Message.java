@@ -86,13 +86,14 @@ public sealed interface Message {
      * @param synced whether that regency has started at the sender
      * @param stopped the highest regency for which the sender has sent STOP
      * @param deferred the sequences by which deferred checkpoints have extended its log
+     * @param firstServed the oldest sequence whose decision it serves; {@link Long#MAX_VALUE} if it serves none
      */
     record Status(
-            long membership, long regency, boolean synced, long stopped, long executed, long stable, long deferred)
+            long membership, long regency, boolean synced, long stopped, long executed, long stable, long deferred, long firstServed)
             implements Message {
-        /** The status of a replica that has deferred no checkpoint since its stable one. */
+        /** The status of a replica that has deferred no checkpoint since its stable one, and serves nothing before it. */
         public Status(long membership, long regency, boolean synced, long stopped, long executed, long stable) {
-            this(membership, regency, synced, stopped, executed, stable, 0);
+            this(membership, regency, synced, stopped, executed, stable, 0, stable + 1);
         }
 
         @Override

@@ -138,7 +138,8 @@ public final class MessageCodec {
                 .setStopped(status.stopped())
                 .setExecuted(status.executed())
                 .setStable(status.stable())
-                .setDeferred(status.deferred());
+                .setDeferred(status.deferred())
+.setFirstServed(status.firstServed());
     }
 
     private static DecidedProto.Builder decidedProto(Message.Decided decided, FormatVersion version) {
@@ -225,7 +226,8 @@ public final class MessageCodec {
                 status.getStopped(),
                 status.getExecuted(),
                 status.getStable(),
-                status.getDeferred());
+                status.getDeferred(),
+status.getFirstServed());
     }
 
     public static ByteString encode(StopDataBody body) {

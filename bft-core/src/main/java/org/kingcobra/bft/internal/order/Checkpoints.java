@@ -23,11 +23,15 @@ import org.kingcobra.bft.model.Digest;
 final class Checkpoints {
     private final OrderState state;
     private final LeaderTimeout timeout;
+    private final CatchUp catchUp;
+    private final LaggingPeers lagging;
     private final TreeMap<Long, VoteBox> votes = new TreeMap<>();
     private final TreeMap<Long, Digest> ownStates = new TreeMap<>();
     private Optional<Certificate> proven = Optional.empty();
 
-    Checkpoints(OrderState state, LeaderTimeout timeout) {
+    Checkpoints(OrderState state, LeaderTimeout timeout, CatchUp catchUp, LaggingPeers lagging) {
+ this.catchUp = catchUp;
+ this.lagging = lagging;
         this.state = state;
         this.timeout = timeout;
     }
@@ -91,7 +95,7 @@ final class Checkpoints {
         }
     }
 
-    /** On the valid certificate of a newer checkpoint: use it. If this replica has not executed so far: fetch the state. */
+    /** On the valid certificate of a newer checkpoint: use it. If this replica has not executed so far: catch up. */
     void onStableCheckpoint(Certificate checkpoint) {
         if (!state.require(checkpoint.sequence() > state.instances.stableSequence(), Refusal.NOT_NEEDED)
                 || !state.requireValid(checkpoint, SignedKind.CHECKPOINT)) {
@@ -100,7 +104,7 @@ final class Checkpoints {
         if (checkpoint.sequence() <= state.instances.executed()) {
             proven(checkpoint);
         } else {
-            state.emit(new Effect.Behind(checkpoint));
+            catchUp.onAhead(checkpoint);
         }
     }
 
@@ -152,7 +156,7 @@ final class Checkpoints {
         if (own.isPresent()) {
             state.setDiverged(false); // The replica has converged again without a state transfer.
         }
-        state.retained.onStable(certificate, state.instances, state.nowMicros);
+        lagging.beforeStable();
         state.instances.stabilise(certificate);
         state.forgetBefore(certificate);
         votes.headMap(certificate.sequence(), true).clear();

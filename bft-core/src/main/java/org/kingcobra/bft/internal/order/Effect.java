@@ -42,8 +42,12 @@ public sealed interface Effect {
     /** Delivers the next batch for execution. The replica answers with {@link Event.Executed}. */
     record Deliver(Certificate decision, Batch batch) implements Effect {}
 
-    /** Peers have cut their logs at this checkpoint, which this replica has not reached. It must fetch the state. */
-    record Behind(Certificate checkpoint) implements Effect {}
+    /**
+     * The peers no longer supply this replica's next batch, so it must fetch the state of this checkpoint or a later one.
+     *
+     * @param delivered the replica's last delivered sequence. The effect is obsolete if a state has replaced it meanwhile
+     */
+    record Behind(Certificate checkpoint, long delivered) implements Effect {}
 
     /**
      * A quorum has certified another state than this replica has. It needs the checkpoint's state, and delivers nothing

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.order;
 
+import java.util.OptionalLong;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,10 @@ final class Offering {
     private static final long BATCHES_PER_PERIOD = 2;
 
     /** A signature with its headers. */
-    private static final int SIGNATURE_BYTES = 80;
+    static final int SIGNATURE_BYTES = 80;
+
+    /** Consecutive decisions: the last sequence, and their size with the certificates. */
+    private record Run(long last, long bytes) {}
 
     private final OrderState state;
     private final PeerRateLimit unwantedBytes;
@@ -54,11 +58,11 @@ final class Offering {
 
     /** Offers as many of these decisions as fit into one body. Returns the last sequence that it covers. */
     long offerDecisions(int to, long first, long last) {
-        List<Message.Decided> part = decisions(first, last);
-        if (!part.isEmpty()) {
-            offer(to, Body.decisions(first, first + part.size() - 1), bytes(part));
+        Run run = run(first, last);
+        if (run.last() >= first) {
+            offer(to, Body.decisions(first, run.last()), run.bytes());
         }
-        return first + part.size() - 1;
+        return run.last();
     }
 
     /** On WANT, if the body is here and the peer is within its rate limit: send it (rule 9). */
@@ -108,40 +112,38 @@ final class Offering {
 
     /** A HAVE for the next decisions goes along, so that the peer need not wait for its status timer. */
     private void sendDecisions(int to, Body body) {
-        List<Message.Decided> part = decisions(body.first(), body.last());
+        long last = run(body.first(), body.last()).last();
         long leastBytes = state.settings.batchBytesMax() / DECISIONS_MAX;
-        part.forEach(decided ->
-                send(to, decided, Math.max(leastBytes, decided.batch().bytes())));
-        long next = body.first() + part.size();
-        List<Message.Decided> rest = !part.isEmpty() && maySend(to, 0) ? decisions(next, Long.MAX_VALUE) : List.of();
-        if (!rest.isEmpty()) {
-            state.send(
-                    to, new Message.Have(Body.decisions(next, next + rest.size() - 1), Math.toIntExact(bytes(rest))));
+        for (long sequence = body.first(); sequence <= last; sequence++) {
+            Optional<Message.Decided> decided = state.decision(sequence);
+            if (decided.isEmpty()) {
+                return;
+            }
+            send(to, decided.get(), Math.max(leastBytes, decided.get().batch().bytes()));
+        }
+        if (last >= body.first() && maySend(to, 0)) {
+            Run rest = run(last + 1, Long.MAX_VALUE);
+            if (rest.last() > last) {
+                state.send(to, new Message.Have(Body.decisions(last + 1, rest.last()), Math.toIntExact(rest.bytes())));
+            }
         }
     }
 
-    private List<Message.Decided> decisions(long first, long last) {
-        List<Message.Decided> part = new ArrayList<>();
+    /** The decisions from the first one on that fit into one body. This reads no batch. */
+    private Run run(long first, long last) {
+        long next = first;
         long bytes = 0;
-        while (first + part.size() <= last
-                && part.size() < DECISIONS_MAX
+        while (next <= last
+                && next - first < DECISIONS_MAX
                 && bytes < Math.min(DECISION_BYTES_MAX, state.settings.batchBytesMax())) {
-            Optional<Message.Decided> next = state.decision(first + part.size());
-            if (next.isEmpty()) {
+            OptionalLong batchBytes = state.decidedBytes(next);
+            if (batchBytes.isEmpty()) {
                 break;
             }
-            part.add(next.get());
-            bytes += next.get().batch().bytes();
+            bytes += batchBytes.getAsLong();
+            next++;
         }
-        return part;
-    }
-
-    private static long bytes(List<Message.Decided> part) {
-        return part.stream()
-                .mapToLong(decided -> decided.batch().bytes()
-                        + (long) SIGNATURE_BYTES
-                                * decided.certificate().signatures().size())
-                .sum();
+        return new Run(next - 1, bytes + (next - first) * SIGNATURE_BYTES * state.quorum());
     }
 
     Optional<Batch> batch(Body body) {

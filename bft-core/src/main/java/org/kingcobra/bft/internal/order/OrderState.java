@@ -40,7 +40,6 @@ final class OrderState {
     Regencies regencies;
     final Instances instances;
     final RequestPool pool;
-    final RetainedDecisions retained;
     final RoundTrips roundTrips;
     final SyncTimes syncTimes;
     private final Identity identity;
@@ -54,6 +53,7 @@ final class OrderState {
     private final TreeMap<Long, Long> firstSequences = new TreeMap<>();
     private final TreeSet<Integer> accused = new TreeSet<>();
     private List<Effect> effects = new ArrayList<>();
+    DecisionLog decisions = DecisionLog.NONE;
     long nowMicros;
     Optional<Refusal> refusal = Optional.empty();
 
@@ -66,7 +66,6 @@ final class OrderState {
         this.instances = new Instances(settings, incarnation.stable());
         this.pool =
                 new RequestPool(settings.pendingEnvelopesMax(), settings.batchEnvelopesMax(), settings.batchBytesMax());
-        this.retained = new RetainedDecisions(settings);
         this.past = new PastVotes();
 
         for (LogRecord entry : incarnation.records()) {
@@ -354,7 +353,27 @@ final class OrderState {
 
     /** A decision with its batch, if this replica still holds both. */
     Optional<Message.Decided> decision(long sequence) {
-        return instances.find(sequence).flatMap(Instance::asDecided).or(() -> retained.decision(sequence));
+        return instances.find(sequence).flatMap(Instance::asDecided).or(() -> decisions.read(sequence));
+    }
+
+    /** The size of the batch that {@link #decision} would return, without reading the disk. */
+    OptionalLong decidedBytes(long sequence) {
+        return instances
+                .find(sequence)
+                .flatMap(Instance::decidedBatch)
+                .map(batch -> OptionalLong.of(batch.bytes()))
+                .orElseGet(() -> decisions.batchBytes(sequence));
+    }
+
+    /** The oldest sequence from which this replica holds all executed batches. */
+    long firstHeld() {
+        long stable = instances.stableSequence();
+        return decisions.batchBytes(stable).isPresent() ? decisions.firstSequence() : stable + 1;
+    }
+
+    /** As {@link #firstHeld}, but {@link Long#MAX_VALUE} while this replica sends no decisions. */
+    long firstServed() {
+        return takesPart() || isLeaving() ? firstHeld() : Long.MAX_VALUE;
     }
 
     int quorum() {

@@ -40,6 +40,8 @@ public final class OrderingReplica {
     private final Admitting admitting;
     private final LeaderChange leaderChange;
     private final Checkpoints checkpoints;
+    private final CatchUp catchUp;
+    private final LaggingPeers lagging;
     private final Retransmission retransmission;
     private final Offering offering;
     private final Pulling pulling;
@@ -72,8 +74,10 @@ public final class OrderingReplica {
         leaderChange = new LeaderChange(state, timeout, term);
         voting = new Voting(state, leaderChange, freshness);
         proposing = new Proposing(state, admitting, voting, leaderChange, term);
-        checkpoints = new Checkpoints(state, timeout);
-        retransmission = new Retransmission(state, leaderChange, checkpoints, offering);
+        catchUp = new CatchUp(state, timeout);
+ lagging = new LaggingPeers(state);
+ checkpoints = new Checkpoints(state, timeout, catchUp, lagging);
+        retransmission = new Retransmission(state, leaderChange, checkpoints, offering, lagging);
         detector = new FailureDetector(state, timeout, leaderChange, term);
         early = new EarlyMessages(state);
     }
@@ -124,7 +128,9 @@ public final class OrderingReplica {
         } else if (message instanceof Message.Suspect suspect) {
             detector.onSuspect(from, suspect);
         } else if (message instanceof Message.Status status) {
-            retransmission.onStatus(from, status);
+            catchUp.onStatus(from, status.firstServed());
+ lagging.onStatus(from, status.executed());
+ retransmission.onStatus(from, status);
         } else if (message instanceof Message.FetchBatch fetch) {
             retransmission.onFetchBatch(from, fetch);
         } else if (message instanceof Message.FoundBatch found) {
@@ -166,6 +172,7 @@ public final class OrderingReplica {
         } else if (event instanceof Event.Linked linked) {
             detector.onLink(linked.peer(), true);
             pulling.forget(linked.peer());
+            catchUp.forget(linked.peer());
             retransmission.onLinked(linked.peer());
         } else if (event instanceof Event.Unlinked unlinked) {
             detector.onLink(unlinked.peer(), false);
@@ -209,6 +216,7 @@ public final class OrderingReplica {
         admitting.tick();
         if (state.nowMicros >= retransmission.nextWakeMicros(state.waitingSinceMicros())) {
             retransmission.onStatusTimer();
+ catchUp.decide();
             askToRejoin();
         }
         proposing.matchEnvelopes();
@@ -338,6 +346,7 @@ public final class OrderingReplica {
             state.pool.reset(); // Its proposals may have left envelopes unfinished.
             timeout.reset(state.nowMicros);
             checkpoints.onRestored(checkpoint);
+            catchUp.restartTimers();
             retransmission.onRestored();
             stepDownIfLedBefore();
         }
@@ -506,9 +515,19 @@ public final class OrderingReplica {
                 || (leader() != state.me && state.regencies.isSynced() && !state.regencies.isPassingOver());
     }
 
-    /** The size of the replicated state. It limits the decisions that are retained for lagging peers. */
-    public void setStateBytes(long bytes) {
-        state.retained.setStateBytes(bytes);
+    /** Serves the batches before the stable checkpoint from this log. The caller fills it. */
+    public void serveFrom(DecisionLog log) {
+        state.decisions = log;
+    }
+
+    /** On a stable checkpoint: let the log drop the batches that no peer needs. See {@link DecisionLog.Demand}. */
+    public void trimDecisions(long stateBytes, long erasedUpTo) {
+        state.decisions.retain(lagging.demand(stateBytes, erasedUpTo));
+    }
+
+    /** The oldest sequence whose decision this replica serves; {@link Long#MAX_VALUE} while it serves none. */
+    public long firstServed() {
+        return state.firstServed();
     }
 
     /**

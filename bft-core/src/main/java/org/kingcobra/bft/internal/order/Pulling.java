@@ -28,7 +28,7 @@ import org.kingcobra.bft.internal.pool.RequestPool;
  *   <li>A peer announces a body with HAVE. If the replica needs the body, it records an <i>offer</i>.
  *   <li>The replica waits briefly if the original copy from the client or the leader may still be in transit.
  *   <li>It sends WANT to the peer whose rest (back-off period) ends first. The timeout of this <i>pull</i> grows with
- *       the size of the body.
+ *       the size of the body. Each decision that arrives extends it, so a thin link carries a long run only once.
  *   <li>If the body arrives, that peer rests for twice the duration of the transfer.
  *   <li>If the pull times out, that peer rests for eight times the time waited, and the next peer is asked. The failed
  *       peer is <i>doubted</i> meanwhile.
@@ -53,6 +53,9 @@ final class Pulling {
 
     /** A client's copy is awaited for this fraction of the leader timeout at most. So is each forwarded one. */
     private static final int WAITS_PER_TIMEOUT = 4;
+
+    /** A run of decisions may arrive this many times more slowly than {@link Body#transitMicros} assumes. */
+    private static final int SLOW_RUN_FACTOR = 8;
 
     private record Offer(int holder, Body body, long bytes, long sinceMicros) {}
 
@@ -107,7 +110,7 @@ final class Pulling {
     void forget(int holder) {
         offers.removeIf(offer -> offer.holder() == holder);
         open.replaceAll(pull ->
-                pull.offer().holder() == holder ? new Pull(pull.offer(), state.nowMicros, pull.failures()) : pull);
+                pull.offer().holder() == holder ? new Pull(pull.offer(), Long.MIN_VALUE, pull.failures()) : pull);
     }
 
     /** On the start of a regency: its chosen batches must not wait for a holder that may be the failed leader. */
@@ -133,7 +136,7 @@ final class Pulling {
                 each.remove();
             }
         }
-        open.forEach(pull -> nextWakeMicros = Math.min(nextWakeMicros, pull.dueMicros()));
+        open.forEach(pull -> nextWakeMicros = Math.min(nextWakeMicros, dueMicros(pull)));
     }
 
     long nextWakeMicros() {
@@ -144,7 +147,7 @@ final class Pulling {
         Offer offer = pull.offer();
         boolean hasArrived = isSettled(offer);
         if (!hasArrived) {
-            if (state.nowMicros < pull.dueMicros()) {
+            if (state.nowMicros < dueMicros(pull)) {
                 return false;
             }
             overdue.removeIf(earlier -> replaces(offer, earlier.offer()));
@@ -157,6 +160,19 @@ final class Pulling {
             doubtedUntilMicros.merge(offer.holder(), untilMicros, Math::max);
         }
         return true;
+    }
+
+    /** Only verified bytes earn time, so a faulty holder can stretch a run to a fixed rate, and no further. */
+    private long dueMicros(Pull pull) {
+        Body body = pull.offer().body();
+        if (body.kind() != Body.Kind.DECIDED || state.nowMicros < pull.dueMicros()) {
+            return pull.dueMicros();
+        }
+        long arrivedBytes = 0;
+        for (long sequence = body.first(); sequence <= Math.min(body.last(), state.instances.delivered()); sequence++) {
+            arrivedBytes += state.decidedBytes(sequence).orElse(0) + (long) Offering.SIGNATURE_BYTES * state.quorum();
+        }
+        return pull.dueMicros() + SLOW_RUN_FACTOR * Body.transitMicros(arrivedBytes);
     }
 
     private long restUntilMicros(Offer offer) {

@@ -35,6 +35,7 @@ final class Retransmission {
     private final PeerRateLimit answers;
     private final PeerRateLimit continuations;
     private final Offering offering;
+    private final LaggingPeers lagging;
     private final TreeMap<Integer, Message.Status> latest = new TreeMap<>();
 
     /** The peers that lack more decisions than they were last offered. They get the next ones even if they make progress. */
@@ -49,7 +50,8 @@ final class Retransmission {
     /** The highest sequence of a DECIDED that was taken. */
     private long fetched;
 
-    Retransmission(OrderState state, LeaderChange leaderChange, Checkpoints checkpoints, Offering offering) {
+    Retransmission(OrderState state, LeaderChange leaderChange, Checkpoints checkpoints, Offering offering, LaggingPeers lagging) {
+ this.lagging = lagging;
         this.state = state;
         this.leaderChange = leaderChange;
         this.checkpoints = checkpoints;
@@ -137,7 +139,8 @@ final class Retransmission {
                 regencies.stopped(),
                 state.instances.executed(),
                 stable,
-                state.instances.logEnd() - stable - state.settings.logLength());
+                state.instances.logEnd() - stable - state.settings.logLength(),
+ state.firstServed());
     }
 
     private void fetchFromSigners(Certificate certificate) {
@@ -229,18 +232,17 @@ final class Retransmission {
     }
 
     /**
-     * On STATUS from before the stable checkpoint: retain decisions from now on. If the peer's next one is retained: send
-     * its last checkpoint and the decisions. Otherwise send the stable checkpoint, so that it fetches the state.
+     * On STATUS from before the stable checkpoint, if the peer's next decision is in the log: send its last
+     * checkpoint and the decisions. Otherwise send the stable checkpoint, so that it can fetch the state.
      */
     private void serveLaggard(int from, Message.Status status) {
-        state.retained.want(state.nowMicros);
-        if (state.retained.decision(status.executed() + 1).isEmpty()) {
+        if (status.executed() + 1 < state.firstHeld()) {
             repeatCheckpoints(from, status);
             laggards.add(from);
             return;
         }
         Optional<Certificate> reached =
-                state.retained.checkpointUpTo(status.executed()).filter(known -> known.sequence() > status.stable());
+                lagging.checkpointUpTo(status.executed()).filter(known -> known.sequence() > status.stable());
         reached.ifPresent(checkpoint -> state.send(from, new Message.StableCheckpoint(checkpoint)));
         // With that certificate, the peer has deferred every checkpoint after its stable one.
         long lastMultiple = status.executed() - status.executed() % state.settings.checkpointInterval();
@@ -334,7 +336,7 @@ final class Retransmission {
             return;
         }
         long upTo = offering.offerDecisions(from, next, logEnd);
-        if (state.decision(upTo + 1).isPresent()) {
+        if (state.decidedBytes(upTo + 1).isPresent()) {
             laggards.add(from);
         } else if (wasLaggard && upTo >= next && status.membership() == state.membership.id()) {
             repeatVotes(from, upTo, instance -> true);

@@ -64,6 +64,9 @@ public interface ReplicaIo {
     /** A download is complete. The replica now installs the snapshot, which can take minutes. */
     default void installing(DownloadProgress download) {}
 
+    /** The peers no longer supply this batch, which the replica needs next. So a state transfer begins. */
+    default void lacksBatch(long sequence) {}
+
     /** A state transfer has replaced the state. */
     void restored(BatchExecutor state);
 

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.replica;
 
+import org.kingcobra.bft.internal.governance.Erasure;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
@@ -101,6 +102,10 @@ public final class ReplicaNode {
 
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private final Optional<ReplicaLog> log;
+
+    /** The old batches for lagging peers, if this replica has no log. */
+    private final HeapDecisions heapDecisions;
+
     private final WriteBarrier barrier;
     private final AwakeClock clock;
     private final PendingReads reads;
@@ -123,7 +128,6 @@ public final class ReplicaNode {
     private Optional<Snapshot> booted;
 
     private BatchExecutor executor;
-    private long nextTransferMicros = Long.MIN_VALUE;
     private boolean isHistoryStuck;
     private boolean hasWarnedOfVotes;
     private long storedCheckpoint;
@@ -154,6 +158,8 @@ public final class ReplicaNode {
                 config.order(),
                 validation,
                 boot.incarnation());
+        heapDecisions = new HeapDecisions(config.order());
+        order.serveFrom(log.isPresent() ? log.get().decisions() : heapDecisions);
         transfer = new StateTransfer(
                 config.replica().membership(), config.replica().replicaId(), config.transfer());
         reconfiguring = new Reconfiguring(config, io, order, transfer);
@@ -308,6 +314,7 @@ public final class ReplicaNode {
         nowMicros = clock.at(atMicros);
         order.syncTimes().setHistoryMicros(io.historySyncMicros());
         if (isPaused()) {
+            log.filter(any -> isHistoryStuck).ifPresent(ReplicaLog::dropRetained); // They may share a disk.
             isHistoryStuck = !io.writeHistory();
             performAll(barrier.retry());
             retryMicros = nowMicros + DISK_RETRY_MICROS;
@@ -569,6 +576,7 @@ public final class ReplicaNode {
 
     private void run() {
         log.ifPresent(kept -> kept.pages().takeDamages().forEach(this::onDamage));
+        log.flatMap(kept -> kept.decisions().takeDamage()).ifPresent(io::damaged);
         order.freshness().at(clock.shellMicros());
         if (!linkChanges.isEmpty() && !isPaused()) {
             events.addAll(linkChanges.values());
@@ -617,7 +625,7 @@ public final class ReplicaNode {
         } else if (effect instanceof Effect.Deliver deliver) {
             deliver(deliver);
         } else if (effect instanceof Effect.Behind behind) {
-            onBehind(behind.checkpoint());
+            onBehind(behind);
         } else if (effect instanceof Effect.Diverged diverged) {
             onDiverged(diverged.checkpoint());
         } else if (effect instanceof Effect.Rejoin rejoin) {
@@ -647,13 +655,13 @@ public final class ReplicaNode {
         fetchState(checkpoint);
     }
 
-    /**
-     * Peers have a later checkpoint. They retain the decisions after a state that this replica is fetching or has just
-     * installed. So it needs no newer state, unless they report one again later.
-     */
-    private void onBehind(Certificate checkpoint) {
-        if (!transfer.isDownloading() && nowMicros >= nextTransferMicros) {
-            fetchState(checkpoint);
+    /** Peers retain the decisions after a state that this replica is fetching or has installed, so it needs no newer one. */
+    private void onBehind(Effect.Behind behind) {
+        if (!transfer.isDownloading() && executor.sequence() <= behind.delivered()) {
+            if (!transfer.isUnderWay()) {
+ io.lacksBatch(behind.delivered() + 1);
+}
+            fetchState(behind.checkpoint());
         }
     }
 
@@ -697,7 +705,11 @@ public final class ReplicaNode {
         Digest previousHead = executor.chainHead();
         Execution execution = io.execute(batch, () -> apply(batch));
         answers.add(previousHead, execution, executor::services);
-        io.chained(new Message.Decided(effect.decision(), effect.batch()), previousHead, execution);
+        Message.Decided decided = new Message.Decided(effect.decision(), effect.batch());
+        if (log.isEmpty()) {
+            heapDecisions.add(decided);
+        }
+        io.chained(decided, previousHead, execution);
         isHistoryStuck = !io.writeHistory();
         io.executed(batch, execution);
         reads.onExecuted(execution.work(), clock.shellMicros());
@@ -762,8 +774,11 @@ public final class ReplicaNode {
     private void keep(Snapshot snapshot) {
         certify(snapshot);
         transfer.keep(snapshot);
-        order.setStateBytes(
-                (long) snapshot.state().pages().size() * config.transfer().chunkBytes());
+        long erasedAt = snapshot.state().erasedAt();
+        long erasureBatches = (long) Erasure.CHECKPOINTS * config.order().checkpointInterval();
+        order.trimDecisions(
+                (long) snapshot.state().pages().size() * config.transfer().chunkBytes(),
+                erasedAt == 0 ? 0 : erasedAt + erasureBatches);
         if (!isHistoryStuck && !snapshot.state().pages().isEmpty()) {
             log.ifPresent(kept -> kept.beginCheckpoint(
                     CheckpointStates.snapshot(snapshot), config.sliceBytes(snapshot, schedule.lastBatches())));
@@ -823,7 +838,6 @@ public final class ReplicaNode {
         barrier.takeOver(CheckpointStates.snapshot(state));
         io.restored(executor);
         certify(state);
-        nextTransferMicros = nowMicros + 2 * config.order().statusMicros();
         events.add(new Event.Restored(state.checkpoint(), Rosters.current(executor), Rosters.next(executor)));
 
         performTransfer(transfer.use(executor.tiles(), nowMicros));

@@ -17,6 +17,9 @@ public final class TestStorage implements Storage {
 
     private final TreeMap<String, ByteString> synced = new TreeMap<>();
     public final List<SetAside> setAside = new ArrayList<>();
+    /** The retired files, which a crash deletes. */
+    public final TreeMap<String, ByteString> retired = new TreeMap<>();
+
     private long freeBytes = Long.MAX_VALUE;
     private boolean failsHalfWay;
 
@@ -43,6 +46,23 @@ public final class TestStorage implements Storage {
     @Override
     public void delete(String file) {
         files.remove(file);
+        retired.remove(file);
+    }
+
+    @Override
+    public void retire(String file) {
+        retired.put(file, read(file));
+        files.remove(file);
+    }
+
+    @Override
+    public byte[] read(String file, int offset, int length) {
+        return TileStore.slice(retired.getOrDefault(file, read(file)), offset, length).toByteArray();
+    }
+
+    @Override
+    public long freeBytes() {
+        return freeBytes;
     }
 
     @Override
@@ -91,6 +111,7 @@ public final class TestStorage implements Storage {
                 left.put(file, bytes.substring(0, begin + kept));
             }
         });
+        retired.clear();
         files.clear();
         files.putAll(left);
         sync();

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.group;
 
+import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +31,9 @@ final class CostModel {
     private static final long BYTE_NANOS = 4;
     private static final long SIGN_NANOS = 11_000;
     private static final long VERIFY_NANOS = 50_000;
+
+    /** A simulated page is small, and stands for one of 64 KiB. */
+    private static final long INSTALLED_PAGE_NANOS = 50_000;
 
     private final LongConsumer nanos;
 
@@ -94,6 +98,11 @@ final class CostModel {
         long steps = execution.work().stream().mapToLong(EnvelopeWork::steps).sum();
         envelopes.forEach(verified::remove);
         nanos.accept(SIGN_NANOS + STEP_NANOS * steps);
+    }
+
+    /** @param restoreMicros the time that the services take to restore a state, beside the cost of its pages */
+    void installed(long pages, long restoreMicros) {
+        nanos.accept(INSTALLED_PAGE_NANOS * pages + TimeUnit.MICROSECONDS.toNanos(restoreMicros));
     }
 
     void read(long steps) {

@@ -1,5 +1,9 @@
 package org.kingcobra.sim.internal.group;
 
+import org.kingcobra.sim.random.RandomStream;
+import com.google.common.primitives.Ints;
+import java.util.concurrent.atomic.AtomicLong;
+import static org.kingcobra.sim.check.InvariantId.ONE_SNAPSHOT;
 import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
 import static org.kingcobra.sim.check.InvariantId.VOTES_ARE_KEPT;
 
@@ -70,6 +74,9 @@ final class SimReplica {
     private static final TransferSettings DISTANT_TRANSFER = new TransferSettings(
             TRANSFER.chunkBytes(), TransferSettings.DEFAULT.answerMicros(), TransferSettings.DEFAULT.chunksInFlight());
 
+    /** One install in this many is slow. It takes up to as many leader timeouts, as that of a large state does. */
+    private static final int SLOW_INSTALLS = 3;
+
     /** The destination of its messages to replicas: the network, or the router of a twin. */
     @FunctionalInterface
     interface Outbox {
@@ -91,7 +98,9 @@ final class SimReplica {
     private Digest latestIncarnation = Digest.ZERO;
     private long runs;
     private final SimLoop loop;
+    private final RandomStream installs;
     private CostModel costs;
+    private CatchUpCheck catchUp = new CatchUpCheck(0, 0);
     private boolean isTickDue;
     private boolean isUsageDue;
     private int syncsInInbox;
@@ -111,6 +120,7 @@ final class SimReplica {
         this.clock = group.clock(replicaId);
         this.loop = new SimLoop(clock, group.random("inbox " + replicaId), new Turns());
         this.costs = new CostModel(loop::charge);
+        this.installs = group.random("installs " + replicaId);
         this.clockReporter = new ClockReporter(group, replicaId);
         this.replies = new SimReplyRouter(group, replicaId, clockReporter);
         this.validation = new BatchValidation(group.identities().envelopes(), () -> node().executor());
@@ -176,6 +186,7 @@ final class SimReplica {
             return;
         }
         costs = new CostModel(loop::charge);
+        catchUp = new CatchUpCheck(group.settings().leaderTimeoutMicros(), clock.nowMicros());
         ReplicaConfig config = config();
         LogSettings log = new LogSettings(
                 logOwner(), group.randomLong(replicaId), RunContext.SEGMENT_BYTES, format.start(), RunContext.RING);
@@ -322,6 +333,9 @@ final class SimReplica {
         costs.received(message);
         if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
             ReplicaNode receiver = node();
+            if (ordering.message() instanceof Message.Status status && hears()) {
+ catchUp.received(from, status);
+}
             receiver.receive(from, ordering.message(), clock.nowMicros());
             if (ordering.message() instanceof Message.Echo echo) {
                 group.echoes(replicaId).received(from, receiver.awakeMicros() - echo.sentMicros());
@@ -514,6 +528,7 @@ final class SimReplica {
                 BatchExecutor executor = node().executor();
                 group.machines().verify(replicaId, executor.configurations());
                 group.identities().learn(executor.newestMembership());
+                catchUp.progressed(clock.nowMicros());
                 costs.executed(batch.envelopes(), execution);
                 group.executed(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, executor));
                 replies.answer(batch, execution);
@@ -521,8 +536,23 @@ final class SimReplica {
         }
 
         @Override
+        public void lacksBatch(long sequence) {
+            order().filter(order -> isAlive() && !group.isByzantine(replicaId))
+                    .flatMap(order -> catchUp.objection(
+                            sequence, order.membership(), peer -> !group.isByzantine(peer), clock.nowMicros()))
+                    .ifPresent(why -> group.violate(new Violation(ONE_SNAPSHOT, group.nowMicros(), replicaId, sequence, why)));
+        }
+
+        @Override
         public void restored(BatchExecutor state) {
             if (isAlive()) {
+                AtomicLong pages = new AtomicLong();
+                state.forEachStoredPage(page -> pages.incrementAndGet());
+                long slowMicros = installs.below(SLOW_INSTALLS) > 0
+                        ? 0
+                        : installs.below(Ints.saturatedCast(SLOW_INSTALLS * group.settings().leaderTimeoutMicros()));
+                costs.installed(pages.get(), slowMicros);
+                catchUp.progressed(clock.nowMicros());
                 group.publish(new Restored(group.nowMicros(), replicaId, state.sequence(), state.chainHead()));
             }
         }

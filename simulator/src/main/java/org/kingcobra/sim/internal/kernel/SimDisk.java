@@ -102,6 +102,9 @@ public final class SimDisk implements Storage {
 
     private final TreeMap<String, ByteString> tiles = new TreeMap<>();
 
+    /** The files that were retired in the current run of the process. */
+    private final TreeMap<String, Writes> retired = new TreeMap<>();
+
     /** The tile files that no sync has covered, each with the number of the first sync that will. */
     private final TreeMap<String, Long> tilesBefore = new TreeMap<>();
 
@@ -132,7 +135,7 @@ public final class SimDisk implements Storage {
 
     @Override
     public Outcome append(String file, ByteString bytes) {
-        if (full || (capacityBytes < Long.MAX_VALUE && use().bytes() + bytes.size() > capacityBytes)) {
+        if (full || (capacityBytes < Long.MAX_VALUE && bytes.size() > freeBytes())) {
             refusals++;
             return Outcome.NO_SPACE;
         }
@@ -164,6 +167,32 @@ public final class SimDisk implements Storage {
     @Override
     public void delete(String file) {
         written.remove(file);
+        retired.remove(file);
+    }
+
+    @Override
+    public void retire(String file) {
+        Optional.ofNullable(written.remove(file)).ifPresent(content -> retired.put(file, content));
+    }
+
+    /** The contents of the retired files, by name. */
+    public SortedMap<String, ByteString> retiredFiles() {
+        return new TreeMap<>(Maps.transformValues(retired, Writes::bytes));
+    }
+
+    /** The size of the retired files, which {@link #use} does not count. */
+    public long retiredBytes() {
+        return retired.values().stream().mapToLong(Writes::size).sum();
+    }
+
+    @Override
+    public long freeBytes() {
+        return full ? 0 : capacityBytes - use().bytes() - retiredBytes();
+    }
+
+    private void endRun() {
+        run++;
+        retired.clear();
     }
 
     @Override
@@ -183,7 +212,7 @@ public final class SimDisk implements Storage {
 
     @Override
     public byte[] read(String file, int offset, int length) {
-        Writes write = written.getOrDefault(file, Writes.NONE).upTo(offset + 1);
+        Writes write = written.getOrDefault(file, retired.getOrDefault(file, Writes.NONE)).upTo(offset + 1);
         return TileStore.slice(write.last, offset - (write.size - write.last.size()), length)
                 .toByteArray();
     }
@@ -362,12 +391,12 @@ public final class SimDisk implements Storage {
 
     /** The process dies, and no pending sync is confirmed. {@link #apply} then decides which data is left. */
     public void halt() {
-        run++;
+        endRun();
     }
 
     /** The process dies, and exactly the synced data is left. */
     public void crash() {
-        run++;
+        endRun();
         written = new TreeMap<>(synced);
         tiles.keySet().removeAll(tilesBefore.keySet());
         foundAllSynced = true;
@@ -375,7 +404,7 @@ public final class SimDisk implements Storage {
 
     /** Only the process dies. All written data is left, and the unsynced part stays unsynced. */
     public void keepAll() {
-        run++;
+        endRun();
         foundAllSynced =
                 Maps.transformValues(written, Writes::bytes).equals(Maps.transformValues(synced, Writes::bytes));
     }
@@ -389,7 +418,7 @@ public final class SimDisk implements Storage {
      * The process dies. Each file keeps some of its unsynced data, with a damaged end. Some deleted files come back.
      */
     public void tear() {
-        run++;
+        endRun();
         TreeMap<String, Writes> left = new TreeMap<>();
         for (String file : allFiles()) {
             ByteString safe = synced.getOrDefault(file, Writes.NONE).bytes();
@@ -490,7 +519,7 @@ public final class SimDisk implements Storage {
 
     /** The process dies, and everything is gone. */
     public void loseAll() {
-        run++;
+        endRun();
         tiles.clear();
         settle(new TreeMap<>());
     }

@@ -186,6 +186,7 @@ final class ErasureChecks {
 
     private static Set<String> filesWithSecret(PartyMachine machine) {
         Map<String, ByteString> files = new TreeMap<>(machine.disk.tileFiles());
+        files.putAll(machine.disk.retiredFiles());
         machine.disk.files().forEach(name -> files.putIfAbsent(name, machine.disk.read(name)));
         return Maps.filterValues(files, ErasureChecks::hasSecret).keySet();
     }

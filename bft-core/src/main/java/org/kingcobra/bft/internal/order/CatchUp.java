@@ -1,0 +1,118 @@
+package org.kingcobra.bft.internal.order;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Body;
+import org.kingcobra.bft.internal.message.Certificate;
+
+/**
+ * Decides whether a lagging replica replays its peers' logs, or needs a state transfer.
+ *
+ * <p><b>Problem.</b> The group passes further checkpoints while a large snapshot is fetched and installed. A replica
+ * that fetched each of them would never catch up. Yet it must not wait for ever for batches that only faulty peers
+ * claim to have.
+ *
+ * <p><b>Steps.</b> Each STATUS names the oldest batch that its sender serves. A voter counts as a <i>source</i> unless
+ * it has reported that it lacks this replica's next batch. Once a certificate proves a checkpoint that this replica has
+ * not reached, it fetches a state in these cases:
+ *
+ * <ol>
+ *   <li>No source is left.
+ *   <li>At most f sources are left, which may all be faulty. They have supplied nothing for {@link #DOUBTED_TIMEOUTS}
+ *       leader timeouts, or have been the only ones for {@link #DOUBTED_TIMEOUTS_MAX}.
+ *   <li>Nobody has supplied anything for {@link #STALLED_TIMEOUTS} leader timeouts and the transit of a full batch from
+ *       each peer.
+ * </ol>
+ *
+ * <p>So f faulty peers can delay a necessary transfer by a bounded time. They cannot cause a transfer while all correct
+ * peers supply the batches. See rule 14 in {@code docs/explanation/protocol.md}.
+ */
+final class CatchUp {
+    static final int DOUBTED_TIMEOUTS = 2;
+    static final int DOUBTED_TIMEOUTS_MAX = 64;
+    static final int STALLED_TIMEOUTS = 8;
+
+    private final OrderState state;
+    private final LeaderTimeout timeout;
+
+    /** The oldest sequence that each peer serves, by its last STATUS. */
+    private final TreeMap<Integer, Long> firstServed = new TreeMap<>();
+
+    /** The highest certified checkpoint, while this replica has not executed so far. */
+    private Optional<Certificate> ahead = Optional.empty();
+
+    private long lastExecuted;
+    private long progressMicros;
+    private long trustedMicros;
+
+    CatchUp(OrderState state, LeaderTimeout timeout) {
+        this.state = state;
+        this.timeout = timeout;
+    }
+
+    /** On STATUS: note which batches the peer serves. */
+    void onStatus(int peer, long first) {
+        firstServed.put(peer, first);
+    }
+
+    /** On a new link: the peer may have restarted with other files. */
+    void forget(int peer) {
+        firstServed.remove(peer);
+    }
+
+    /** On the valid certificate of a checkpoint that this replica has not reached. */
+    void onAhead(Certificate checkpoint) {
+        if (!isBehind()) {
+            restartTimers();
+        }
+        ahead = ahead.filter(known -> known.sequence() > checkpoint.sequence()).or(() -> Optional.of(checkpoint));
+        decide();
+    }
+
+    /** On a state from others: its peers get the full time to supply the batches after it. */
+    void restartTimers() {
+        progressMicros = state.nowMicros;
+        trustedMicros = state.nowMicros;
+    }
+
+    private boolean isBehind() {
+        return ahead.filter(checkpoint -> checkpoint.sequence() > state.instances.executed())
+                .isPresent();
+    }
+
+    /** On the status timer and on a certificate: ask for a state transfer if the log cannot help. */
+    void decide() {
+        if (!isBehind()) {
+            return;
+        }
+        long executed = state.instances.executed();
+        if (executed != lastExecuted || state.instances.delivered() > executed) {
+            lastExecuted = executed;
+            progressMicros = state.nowMicros;
+        }
+        int sources = sources(state.instances.delivered() + 1);
+        boolean isDoubted = sources < state.membership.size().oneCorrect();
+        trustedMicros = isDoubted ? trustedMicros : state.nowMicros;
+        long timeoutMicros = timeout.undoubledMicros();
+        long patienceMicros = isDoubted ? DOUBTED_TIMEOUTS * timeoutMicros : stalledMicros(timeoutMicros);
+        if (sources == 0
+                || state.nowMicros - progressMicros >= patienceMicros
+                || state.nowMicros - trustedMicros >= DOUBTED_TIMEOUTS_MAX * timeoutMicros) {
+            state.emit(new Effect.Behind(ahead.orElseThrow(), state.instances.delivered()));
+        }
+    }
+
+    private long stalledMicros(long timeoutMicros) {
+        long peers = state.membership.size().n() - 1L;
+        return STALLED_TIMEOUTS * timeoutMicros + Body.transitMicros(peers * state.settings.batchBytesMax());
+    }
+
+    /** The other voters of the newest known configuration that may have this batch. */
+    private int sources(long sequence) {
+        List<Integer> voters = state.membership.chain().newest().voters();
+        return (int) voters.stream()
+                .filter(voter -> voter != state.me && firstServed.getOrDefault(voter, 0L) <= sequence)
+                .count();
+    }
+}
