@@ -47,7 +47,8 @@ public enum InvariantId {
     ONE_VOTE("no party has more than one vote in any configuration"),
     ERASURE("an erasure removes the bytes of removed data, and nothing else"),
     SLOW_DISK("a replica whose disk alone is slow does not lead, and no leader is blamed for it"),
-    ONE_SNAPSHOT("a lagging replica replays the log, and fetches a state only if its peers do not supply its next batch");
+    ONE_SNAPSHOT(
+            "a lagging replica replays the log, and fetches a state only if its peers do not supply its next batch");
 
     private final String statement;
 

@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -17,13 +16,13 @@ import org.kingcobra.bft.internal.wire.SignedReply;
  * @param <C> the caller that waits for an operation
  */
 public sealed interface ClientEffect<C> {
-    /** A new envelope goes to the leader, or to every replica if no leader is given. */
+    /** A new envelope goes to its recipients, such as the leader alone. It goes to every replica if none is given. */
     record Send<C>(
             ByteString envelope,
             long firstOperation,
             long floor,
             List<RequestedOperation> operations,
-            OptionalInt leader)
+            List<Integer> recipients)
             implements ClientEffect<C> {}
 
     /** An unanswered envelope goes to every replica again. */

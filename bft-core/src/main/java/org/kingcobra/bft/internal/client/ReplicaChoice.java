@@ -39,6 +39,9 @@ final class ReplicaChoice {
     private static final int DEVIATION_SMOOTHING = 4;
     private static final int DEVIATIONS_PER_WAIT = 4;
 
+    /** A replica that is catching up gets no new envelope for this time. Repeats still go to it. */
+    static final long SPARED_MICROS = 2_000_000;
+
     private final ClientInstance client;
     private final IntPredicate isLinked;
     private final long waitMaxMicros;
@@ -48,6 +51,7 @@ final class ReplicaChoice {
     /** The mean time from the first answer to each replica's answer. */
     private final Map<Integer, Long> lagMicros = new TreeMap<>();
 
+    private final Map<Integer, Long> sparedUntilMicros = new TreeMap<>();
     private Configuration configuration;
 
     /** The newest regency that f+1 replicas have reported. */
@@ -82,6 +86,7 @@ final class ReplicaChoice {
         hints.clear();
         passedOverUntilMicros.clear();
         lagMicros.clear();
+        sparedUntilMicros.clear();
     }
 
     /**
@@ -203,5 +208,23 @@ final class ReplicaChoice {
     void passOver(int replica, long nowMicros) {
         passedOverUntilMicros.put(replica, nowMicros + PASS_OVER_MICROS);
         lagMicros.remove(replica);
+    }
+
+    /** The replica reports that it is far behind, and has no use for envelopes. */
+    void onCatchingUp(int replica, long nowMicros) {
+        sparedUntilMicros.put(replica, nowMicros + SPARED_MICROS);
+        passOver(replica, nowMicros);
+    }
+
+    /** The replicas that get the first copy of an envelope to all; empty for every one. At most f are spared. */
+    List<Integer> recipients(long nowMicros) {
+        sparedUntilMicros.values().removeIf(untilMicros -> untilMicros <= nowMicros);
+        if (sparedUntilMicros.isEmpty()
+                || sparedUntilMicros.size() > configuration.size().f()) {
+            return List.of();
+        }
+        return configuration.voters().stream()
+                .filter(replica -> !sparedUntilMicros.containsKey(replica))
+                .toList();
     }
 }

@@ -126,13 +126,15 @@ final class Recovery {
         return new Result(
                 new Recovered(damage, reason, Optional.of(header.incarnation()), header.cut(), records, snapshot),
                 end,
-                snapshots, retained);
+                snapshots,
+                retained);
     }
 
     private Result nothing(Damage damage, String reason, Optional<Recovered.Snapshot> snapshot) {
         long lastPosition = Math.max(marked, chain.position());
         LogEnd end = LogEnd.none(files.isEmpty() ? -1 : files.last(), lastPosition, settings.salt(), starts());
-        return new Result(new Recovered(damage, reason, Optional.empty(), Cut.NONE, records, snapshot), end, snapshots, retained);
+        return new Result(
+                new Recovered(damage, reason, Optional.empty(), Cut.NONE, records, snapshot), end, snapshots, retained);
     }
 
     /**
@@ -193,7 +195,8 @@ final class Recovery {
             if (entry.isPresent()) {
                 int offset = Math.toIntExact(located.end() - frame.bytes());
                 SegmentHeader header = segment.header();
-                retained.add(entry.get(), new RetainedSegments.Place(header.index(), offset), frame.bytes(), header.salt());
+                retained.add(
+                        entry.get(), new RetainedSegments.Place(header.index(), offset), frame.bytes(), header.salt());
                 highest = Math.max(highest, Retention.of(entry.get()).sequence());
             }
         }

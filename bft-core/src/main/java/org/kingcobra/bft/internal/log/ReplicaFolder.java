@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.log;
 
-import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.io.Closeable;
 import java.io.FileInputStream;
 import java.io.IOException;

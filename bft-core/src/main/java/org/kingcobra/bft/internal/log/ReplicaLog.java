@@ -425,9 +425,7 @@ public final class ReplicaLog {
     }
 
     private void deleteSegmentsBefore(long begin) {
-        LogFiles.numbers(storage, LogFiles.SEGMENT)
-                .headSet(begin)
-                .forEach(this::releaseOnceSynced);
+        LogFiles.numbers(storage, LogFiles.SEGMENT).headSet(begin).forEach(this::releaseOnceSynced);
         deleteMarksBefore(begin);
     }
 

@@ -131,7 +131,9 @@ public final class RetainedSegments implements DecisionLog {
                 byDecision.put(sequence, place.segment());
             }
             segment.add(
-                    place.offset(), Math.toIntExact(place.segment() - batch.get().place().segment()), batch.get());
+                    place.offset(),
+                    Math.toIntExact(place.segment() - batch.get().place().segment()),
+                    batch.get());
         }
     }
 

@@ -41,7 +41,7 @@ final class SegmentWriter {
     private boolean hasBegun;
 
     SegmentWriter(Storage storage, LogSettings settings, LogEnd end, RetainedSegments retained) {
- this.retained = retained;
+        this.retained = retained;
         this.storage = storage;
         this.settings = settings;
         this.segments = new TreeMap<>(end.segments());

@@ -42,6 +42,9 @@ public record Admission(Outcome outcome, String reason, List<ByteString> displac
     public static final Admission QUEUED = busy("it is pending behind more than half a leader timeout of other work");
     public static final String FULL = "the pool is full";
 
+    /** The reason of a replica that is far behind. A client then spares it new envelopes for a while. */
+    public static final String CATCHING_UP = "it is catching up";
+
     /** The client should try again later. */
     public static Admission busy(String reason) {
         return new Admission(Outcome.BUSY, reason);

@@ -87,13 +87,22 @@ public sealed interface Message {
      * @param stopped the highest regency for which the sender has sent STOP
      * @param deferred the sequences by which deferred checkpoints have extended its log
      * @param firstServed the oldest sequence whose decision it serves; {@link Long#MAX_VALUE} if it serves none
+     * @param isFarBehind whether the group is beyond the end of its log, so that it has no use for new proposals and votes
      */
     record Status(
-            long membership, long regency, boolean synced, long stopped, long executed, long stable, long deferred, long firstServed)
+            long membership,
+            long regency,
+            boolean synced,
+            long stopped,
+            long executed,
+            long stable,
+            long deferred,
+            long firstServed,
+            boolean isFarBehind)
             implements Message {
         /** The status of a replica that has deferred no checkpoint since its stable one, and serves nothing before it. */
         public Status(long membership, long regency, boolean synced, long stopped, long executed, long stable) {
-            this(membership, regency, synced, stopped, executed, stable, 0, stable + 1);
+            this(membership, regency, synced, stopped, executed, stable, 0, stable + 1, /* isFarBehind= */ false);
         }
 
         @Override

@@ -139,7 +139,8 @@ public final class MessageCodec {
                 .setExecuted(status.executed())
                 .setStable(status.stable())
                 .setDeferred(status.deferred())
-.setFirstServed(status.firstServed());
+                .setFirstServed(status.firstServed())
+                .setFarBehind(status.isFarBehind());
     }
 
     private static DecidedProto.Builder decidedProto(Message.Decided decided, FormatVersion version) {
@@ -227,7 +228,8 @@ public final class MessageCodec {
                 status.getExecuted(),
                 status.getStable(),
                 status.getDeferred(),
-status.getFirstServed());
+                status.getFirstServed(),
+                status.getFarBehind());
     }
 
     public static ByteString encode(StopDataBody body) {

@@ -1,10 +1,12 @@
 package org.kingcobra.bft.internal.order;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
 
 /**
  * Decides whether a lagging replica replays its peers' logs, or needs a state transfer.
@@ -36,13 +38,14 @@ final class CatchUp {
     private final OrderState state;
     private final LeaderTimeout timeout;
 
-    /** The oldest sequence that each peer serves, by its last STATUS. */
-    private final TreeMap<Integer, Long> firstServed = new TreeMap<>();
+    /** The last STATUS of each peer. */
+    private final TreeMap<Integer, Message.Status> statuses = new TreeMap<>();
 
     /** The highest certified checkpoint, while this replica has not executed so far. */
     private Optional<Certificate> ahead = Optional.empty();
 
     private long lastExecuted;
+    private long heardMicros;
     private long progressMicros;
     private long trustedMicros;
 
@@ -52,13 +55,27 @@ final class CatchUp {
     }
 
     /** On STATUS: note which batches the peer serves. */
-    void onStatus(int peer, long first) {
-        firstServed.put(peer, first);
+    void onStatus(int peer, Message.Status status) {
+        statuses.put(peer, status);
+        decide();
     }
 
     /** On a new link: the peer may have restarted with other files. */
     void forget(int peer) {
-        firstServed.remove(peer);
+        statuses.remove(peer);
+    }
+
+    /**
+     * Whether f+1 voters have executed beyond the end of this replica's log. It cannot use new requests, proposals and
+     * votes then, and they would take half of a thin link from the replay.
+     */
+    boolean isFarBehind() {
+        long logEnd = state.instances.logEnd();
+        int beyond = 0;
+        for (Map.Entry<Integer, Message.Status> peer : statuses.entrySet()) {
+            beyond += peer.getValue().executed() > logEnd && state.membership.isVoter(peer.getKey()) ? 1 : 0;
+        }
+        return beyond >= state.membership.size().oneCorrect();
     }
 
     /** On the valid certificate of a checkpoint that this replica has not reached. */
@@ -81,8 +98,12 @@ final class CatchUp {
                 .isPresent();
     }
 
-    /** On the status timer and on a certificate: ask for a state transfer if the log cannot help. */
-    void decide() {
+    /** Asks for a state transfer if the peers' logs cannot help. An outage of this replica's links restarts the timers. */
+    private void decide() {
+        if (state.nowMicros - heardMicros > state.settings.idleStatusMicros() + timeout.undoubledMicros()) {
+            restartTimers();
+        }
+        heardMicros = state.nowMicros;
         if (!isBehind()) {
             return;
         }
@@ -112,7 +133,9 @@ final class CatchUp {
     private int sources(long sequence) {
         List<Integer> voters = state.membership.chain().newest().voters();
         return (int) voters.stream()
-                .filter(voter -> voter != state.me && firstServed.getOrDefault(voter, 0L) <= sequence)
+                .filter(voter -> voter != state.me)
+                .map(statuses::get)
+                .filter(status -> status == null || status.firstServed() <= sequence)
                 .count();
     }
 }

@@ -24,14 +24,12 @@ final class Checkpoints {
     private final OrderState state;
     private final LeaderTimeout timeout;
     private final CatchUp catchUp;
-    private final LaggingPeers lagging;
     private final TreeMap<Long, VoteBox> votes = new TreeMap<>();
     private final TreeMap<Long, Digest> ownStates = new TreeMap<>();
     private Optional<Certificate> proven = Optional.empty();
 
-    Checkpoints(OrderState state, LeaderTimeout timeout, CatchUp catchUp, LaggingPeers lagging) {
- this.catchUp = catchUp;
- this.lagging = lagging;
+    Checkpoints(OrderState state, LeaderTimeout timeout, CatchUp catchUp) {
+        this.catchUp = catchUp;
         this.state = state;
         this.timeout = timeout;
     }
@@ -156,7 +154,7 @@ final class Checkpoints {
         if (own.isPresent()) {
             state.setDiverged(false); // The replica has converged again without a state transfer.
         }
-        lagging.beforeStable();
+        state.lagging.beforeStable();
         state.instances.stabilise(certificate);
         state.forgetBefore(certificate);
         votes.headMap(certificate.sequence(), true).clear();

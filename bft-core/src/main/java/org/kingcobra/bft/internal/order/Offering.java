@@ -1,9 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
-import java.util.OptionalLong;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Message;

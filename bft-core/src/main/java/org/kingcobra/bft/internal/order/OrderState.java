@@ -40,6 +40,7 @@ final class OrderState {
     Regencies regencies;
     final Instances instances;
     final RequestPool pool;
+    final LaggingPeers lagging = new LaggingPeers(this);
     final RoundTrips roundTrips;
     final SyncTimes syncTimes;
     private final Identity identity;

@@ -41,7 +41,6 @@ public final class OrderingReplica {
     private final LeaderChange leaderChange;
     private final Checkpoints checkpoints;
     private final CatchUp catchUp;
-    private final LaggingPeers lagging;
     private final Retransmission retransmission;
     private final Offering offering;
     private final Pulling pulling;
@@ -75,9 +74,8 @@ public final class OrderingReplica {
         voting = new Voting(state, leaderChange, freshness);
         proposing = new Proposing(state, admitting, voting, leaderChange, term);
         catchUp = new CatchUp(state, timeout);
- lagging = new LaggingPeers(state);
- checkpoints = new Checkpoints(state, timeout, catchUp, lagging);
-        retransmission = new Retransmission(state, leaderChange, checkpoints, offering, lagging);
+        checkpoints = new Checkpoints(state, timeout, catchUp);
+        retransmission = new Retransmission(state, leaderChange, checkpoints, offering, catchUp);
         detector = new FailureDetector(state, timeout, leaderChange, term);
         early = new EarlyMessages(state);
     }
@@ -128,9 +126,9 @@ public final class OrderingReplica {
         } else if (message instanceof Message.Suspect suspect) {
             detector.onSuspect(from, suspect);
         } else if (message instanceof Message.Status status) {
-            catchUp.onStatus(from, status.firstServed());
- lagging.onStatus(from, status.executed());
- retransmission.onStatus(from, status);
+            catchUp.onStatus(from, status);
+            state.lagging.onStatus(from, status);
+            retransmission.onStatus(from, status);
         } else if (message instanceof Message.FetchBatch fetch) {
             retransmission.onFetchBatch(from, fetch);
         } else if (message instanceof Message.FoundBatch found) {
@@ -216,7 +214,6 @@ public final class OrderingReplica {
         admitting.tick();
         if (state.nowMicros >= retransmission.nextWakeMicros(state.waitingSinceMicros())) {
             retransmission.onStatusTimer();
- catchUp.decide();
             askToRejoin();
         }
         proposing.matchEnvelopes();
@@ -262,6 +259,9 @@ public final class OrderingReplica {
      */
     public Admission submit(ByteString envelope, long nowMicros) {
         beginAt(nowMicros);
+        if (catchUp.isFarBehind()) {
+            return Admission.busy(Admission.CATCHING_UP);
+        }
         if (!state.leads() && Routing.of(envelope).filter(Routing::isToLeader).isPresent()) {
             detector.onPrompt();
         }
@@ -522,12 +522,12 @@ public final class OrderingReplica {
 
     /** On a stable checkpoint: let the log drop the batches that no peer needs. See {@link DecisionLog.Demand}. */
     public void trimDecisions(long stateBytes, long erasedUpTo) {
-        state.decisions.retain(lagging.demand(stateBytes, erasedUpTo));
+        state.decisions.retain(state.lagging.demand(stateBytes, erasedUpTo));
     }
 
-    /** The oldest sequence whose decision this replica serves; {@link Long#MAX_VALUE} while it serves none. */
-    public long firstServed() {
-        return state.firstServed();
+    /** Whether an {@link Effect.Broadcast} should go to this peer. A peer that is far behind gets no proposals or votes. */
+    public boolean isOfUse(Message broadcast, int peer) {
+        return state.lagging.isOfUse(broadcast, peer);
     }
 
     /**

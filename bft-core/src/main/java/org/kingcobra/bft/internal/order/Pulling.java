@@ -57,6 +57,8 @@ final class Pulling {
     /** A run of decisions may arrive this many times more slowly than {@link Body#transitMicros} assumes. */
     private static final int SLOW_RUN_FACTOR = 8;
 
+    private static final int PERIODS_PER_WAIT = 16;
+
     private record Offer(int holder, Body body, long bytes, long sinceMicros) {}
 
     /** @param failures how many earlier pulls of the body from the same holder were overdue */
@@ -73,6 +75,7 @@ final class Pulling {
     private final TreeMap<Integer, Long> restsUntilMicros = new TreeMap<>();
     private final TreeMap<Integer, Long> doubtedUntilMicros = new TreeMap<>();
     private long nextWakeMicros = Long.MAX_VALUE;
+    private long replayWaitedMicros = Long.MIN_VALUE;
 
     Pulling(OrderState state, LeaderTimeout timeout) {
         this.state = state;
@@ -193,6 +196,9 @@ final class Pulling {
             nextWakeMicros = Math.min(nextWakeMicros, dueMicros);
             return false;
         }
+        if (body.kind() == Body.Kind.DECIDED && dueMicros > offer.sinceMicros()) {
+            replayWaitedMicros = state.nowMicros;
+        }
         Offer taken = new Offer(offer.holder(), body, offer.bytes(), state.nowMicros);
         int failures = failures(body, holder -> holder == offer.holder());
         open.add(new Pull(taken, state.nowMicros + timeLimitMicros(offer, doublings, failures), failures));
@@ -267,12 +273,15 @@ final class Pulling {
 
     /**
      * Peers repeat their offers once in each status period. A slow peer could offer first each time, and so always be asked. If
-     * its last delivery was slow, we therefore wait one period for other offers.
+     * its last delivery was slow, we therefore wait one period for other offers. On a thin link all deliveries are slow,
+     * so a replay waits at most once in {@link #PERIODS_PER_WAIT} periods.
      */
     private long othersOfferByMicros(Offer offer) {
         long periodMicros = state.settings.statusMicros() + state.roundTrips.toQuorumMicros();
-        return offer.sinceMicros()
-                + (restUntilMicros(offer) > offer.sinceMicros() + REST_FACTOR * periodMicros ? periodMicros : 0);
+        boolean wasSlow = restUntilMicros(offer) > offer.sinceMicros() + REST_FACTOR * periodMicros;
+        boolean hasJustWaited = offer.body().kind() == Body.Kind.DECIDED
+                && offer.sinceMicros() < replayWaitedMicros + PERIODS_PER_WAIT * periodMicros;
+        return offer.sinceMicros() + (wasSlow && !hasJustWaited ? periodMicros : 0);
     }
 
     /**

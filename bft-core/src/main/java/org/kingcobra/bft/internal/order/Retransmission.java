@@ -35,7 +35,7 @@ final class Retransmission {
     private final PeerRateLimit answers;
     private final PeerRateLimit continuations;
     private final Offering offering;
-    private final LaggingPeers lagging;
+    private final CatchUp catchUp;
     private final TreeMap<Integer, Message.Status> latest = new TreeMap<>();
 
     /** The peers that lack more decisions than they were last offered. They get the next ones even if they make progress. */
@@ -50,8 +50,9 @@ final class Retransmission {
     /** The highest sequence of a DECIDED that was taken. */
     private long fetched;
 
-    Retransmission(OrderState state, LeaderChange leaderChange, Checkpoints checkpoints, Offering offering, LaggingPeers lagging) {
- this.lagging = lagging;
+    Retransmission(
+            OrderState state, LeaderChange leaderChange, Checkpoints checkpoints, Offering offering, CatchUp catchUp) {
+        this.catchUp = catchUp;
         this.state = state;
         this.leaderChange = leaderChange;
         this.checkpoints = checkpoints;
@@ -140,7 +141,8 @@ final class Retransmission {
                 state.instances.executed(),
                 stable,
                 state.instances.logEnd() - stable - state.settings.logLength(),
- state.firstServed());
+                state.firstServed(),
+                catchUp.isFarBehind());
     }
 
     private void fetchFromSigners(Certificate certificate) {
@@ -211,7 +213,10 @@ final class Retransmission {
                         from, status.executed(), instance -> isLate(instance, from, state.settings.statusMicros() / 2));
             }
         }
-        boolean isCatchingUp = isStalled || laggards.contains(from) || status.membership() < state.membership.id();
+        boolean isCatchingUp = isStalled
+                || laggards.contains(from)
+                || status.isFarBehind()
+                || status.membership() < state.membership.id();
         if (isCatchingUp && status.executed() < state.instances.stableSequence()) {
             serveLaggard(from, status);
             return;
@@ -242,7 +247,7 @@ final class Retransmission {
             return;
         }
         Optional<Certificate> reached =
-                lagging.checkpointUpTo(status.executed()).filter(known -> known.sequence() > status.stable());
+                state.lagging.checkpointUpTo(status.executed()).filter(known -> known.sequence() > status.stable());
         reached.ifPresent(checkpoint -> state.send(from, new Message.StableCheckpoint(checkpoint)));
         // With that certificate, the peer has deferred every checkpoint after its stable one.
         long lastMultiple = status.executed() - status.executed() % state.settings.checkpointInterval();

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.replica;
 
-import org.kingcobra.bft.internal.governance.Erasure;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
@@ -13,6 +12,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.governance.Erasure;
 import org.kingcobra.bft.internal.log.PageFiles;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.WriteBarrier;
@@ -659,8 +659,8 @@ public final class ReplicaNode {
     private void onBehind(Effect.Behind behind) {
         if (!transfer.isDownloading() && executor.sequence() <= behind.delivered()) {
             if (!transfer.isUnderWay()) {
- io.lacksBatch(behind.delivered() + 1);
-}
+                io.lacksBatch(behind.delivered() + 1);
+            }
             fetchState(behind.checkpoint());
         }
     }
@@ -678,7 +678,9 @@ public final class ReplicaNode {
 
     private void broadcast(Message message) {
         for (int to : reconfiguring.peers()) {
-            io.send(to, message);
+            if (order.isOfUse(message, to)) {
+                io.send(to, message);
+            }
         }
     }
 

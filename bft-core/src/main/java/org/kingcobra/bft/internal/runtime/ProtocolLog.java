@@ -97,8 +97,13 @@ final class ProtocolLog {
             return "it lacks files of its state";
         }
         return order.takesPart()
-                ? "its peers have a later checkpoint"
+                ? "its peers no longer supply its next batch"
                 : "it does not vote yet, and asks for the newest checkpoint";
+    }
+
+    /** The one event of this log at INFO, because it explains a download that may take hours. */
+    void lacksBatch(long sequence) {
+        LOG.info("replica {} needs a snapshot, because its peers no longer supply batch {}", replicaId, sequence);
     }
 
     void reached(long sequence, Digest state) {

@@ -215,11 +215,11 @@ public final class StateTransfer {
         } else if (message instanceof TransferMessage.AskManifest ask) {
             server.askedForManifest(peer, ask.sequence(), nowMicros);
         } else if (message instanceof TransferMessage.FoundManifest found) {
-            download.ifPresent(running -> running.received(peer, found));
+            download.ifPresent(running -> running.received(peer, found, nowMicros));
         } else if (message instanceof TransferMessage.AskChunk ask) {
             server.askedForChunk(peer, ask, nowMicros);
         } else if (message instanceof TransferMessage.FoundChunk found) {
-            download.ifPresent(running -> running.received(peer, found));
+            download.ifPresent(running -> running.received(peer, found, nowMicros));
         } else if (message instanceof TransferMessage.AskFile ask) {
             repair.ifPresent(files -> server.askedForFile(peer, ask.root(), files.tiles(), nowMicros));
         } else if (message instanceof TransferMessage.FoundFile found) {

@@ -24,6 +24,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.model.Identity;
@@ -76,7 +77,10 @@ class ClientRoutingTest {
                         .map(routing -> routing.names(replica))
                         .orElse(true))
                 .toList();
-        return new Sent(send.firstOperation(), send.leader(), named);
+        return new Sent(
+                send.firstOperation(),
+                send.recipients().stream().mapToInt(replica -> replica).findFirst(),
+                named);
     }
 
     private void answer(Sent sent, int replica, String result) {
@@ -439,5 +443,23 @@ class ClientRoutingTest {
 
         assertEquals(OptionalInt.empty(), sent.leader);
         assertEquals(ALL, sent.named);
+    }
+
+    @Test
+    void aClientSparesAReplicaThatIsCatchingUpButNeverMoreThanF() {
+        int large = 2 * Routing.OPERATION_BYTES_MAX;
+        core.receive(3, new Notice.Busy(core.instance(), 1, Admission.CATCHING_UP), nowMicros);
+        send(large);
+        assertEquals(List.of(0, 1, 2), lastRecipients());
+        core.receive(2, new Notice.Busy(core.instance(), 1, Admission.CATCHING_UP), nowMicros + 1);
+        send(large);
+        assertEquals(List.of(), lastRecipients());
+        nowMicros += ReplicaChoice.SPARED_MICROS;
+        send(large);
+        assertEquals(List.of(0, 1, 3), lastRecipients());
+    }
+
+    private List<Integer> lastRecipients() {
+        return ((ClientEffect.Send<String>) effects.get(effects.size() - 1)).recipients();
     }
 }

@@ -286,4 +286,25 @@ class FileStorageTest {
         }
         assertFalse(Files.exists(first), "expected a compaction");
     }
+
+    @Test
+    void aRetiredFileIsReadableButHiddenAndEndsWithTheProcess() throws IOException {
+        String file = LogFiles.name(LogFiles.SEGMENT, 99);
+        storage.append(file, ByteString.copyFromUtf8("old batches"));
+        sync(storage);
+        storage.retire(file);
+        assertEquals(ByteString.copyFromUtf8("batches"), ByteString.copyFrom(storage.read(file, 4, 7)));
+        assertFalse(storage.files().contains(file));
+        storage.delete(file);
+        storage.append(file, ByteString.copyFromUtf8("new batches"));
+        storage.retire(file);
+        sync(storage);
+        assertEquals(ByteString.copyFromUtf8("new"), ByteString.copyFrom(storage.read(file, 0, 3)));
+        Path kept = folder.resolve(ReplicaFolder.RETIRED + file);
+        storage.close();
+        assertFalse(Files.exists(kept));
+        Files.writeString(kept, "left by a crash");
+        storage = FileStorage.open(folder);
+        assertFalse(Files.exists(kept));
+    }
 }

@@ -56,11 +56,6 @@ public final class TestStorage implements Storage {
     }
 
     @Override
-    public byte[] read(String file, int offset, int length) {
-        return TileStore.slice(retired.getOrDefault(file, read(file)), offset, length).toByteArray();
-    }
-
-    @Override
     public long freeBytes() {
         return freeBytes;
     }
@@ -77,7 +72,8 @@ public final class TestStorage implements Storage {
 
     @Override
     public byte[] read(String file, int offset, int length) {
-        byte[] bytes = Storage.super.read(file, offset, length);
+        byte[] bytes = TileStore.slice(retired.getOrDefault(file, read(file)), offset, length)
+                .toByteArray();
         pageBytesRead += bytes.length;
         return bytes;
     }

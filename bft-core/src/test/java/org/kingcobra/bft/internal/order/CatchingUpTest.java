@@ -287,6 +287,7 @@ class CatchingUpTest {
     void aReplicaThatLagsBeyondTheLogsNeedsAState() {
         TestReplica node = TestReplica.of(1);
         Message.StableCheckpoint ahead = new Message.StableCheckpoint(TestReplica.checkpoint(4, STATE));
+        List.of(0, 2, 3).forEach(peer -> node.receive(peer, status(0, true, 0, 4, 4)));
         assertEquals(1, count(node.receive(0, ahead), Effect.Behind.class));
         Message.StableCheckpoint unproven =
                 new Message.StableCheckpoint(certificate(SignedKind.CHECKPOINT, new Slot(0, 0, 8), STATE, 0, 2));

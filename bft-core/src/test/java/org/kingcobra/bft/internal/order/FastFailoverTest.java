@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.model.Digest;
 
 /** Single rules of fast failover. The simulator's FailoverTest measures whole groups. */
 class FastFailoverTest {
@@ -132,32 +131,5 @@ class FastFailoverTest {
         }
         node.receive(2, TestReplica.stop(2, 1));
         assertEquals(!floods, sent(node.receive(3, TestReplica.stop(3, 1))).contains("Sync"));
-    }
-
-    /** The state is small, so two full batches limit what is retained. */
-    @Test
-    void aDonorRetainsDecisionsForALaggardWithinItsLimitOnly() {
-        TestReplica node = new TestReplica(
-                1,
-                Incarnation.first(4),
-                OrderSettings.DEFAULT
-                        .withWindow(2, 4)
-                        .withBatchesUpTo(3, 4_500)
-                        .withPendingEnvelopesMax(5)
-                        .withTimersMicros(1_000, 100, 200));
-        assertEquals(0, decisionsAfterCheckpoint(node, 4, 0));
-        assertEquals(4, decisionsAfterCheckpoint(node, 8, 4));
-        assertEquals(8, decisionsAfterCheckpoint(node, 12, 4));
-        assertEquals(0, decisionsAfterCheckpoint(node, 16, 4), "beyond the limit");
-        node.now += 20_000;
-        assertEquals(0, decisionsAfterCheckpoint(node, 20, 16), "the laggard was silent for too long");
-    }
-
-    private static int decisionsAfterCheckpoint(TestReplica node, long stable, long laggard) {
-        node.now += 300;
-        node.executesUpTo(stable, Digest.ZERO);
-        node.receive(0, new Message.StableCheckpoint(TestReplica.checkpoint(stable, Digest.ZERO)));
-        return Collections.frequency(
-                sent(node.receive(3, TestReplica.status(0, true, 0, laggard, laggard))), "Decided >3");
     }
 }

@@ -257,12 +257,13 @@ class LeaderChangeTest {
         assertTrue(find(node.receive(1, sync(1, body)), Effect.Deliver.class).isPresent());
     }
 
+    /** Leaders change every few seconds, so a replaying replica would otherwise fetch states for ever. */
     @Test
-    void aLaterCheckpointInASyncTriggersStateTransfer() {
+    void aLaterCheckpointInASyncStartsNoStateTransfer() {
         TestReplica node = TestReplica.of(2);
         StopDataBody body =
                 new StopDataBody(Optional.of(TestReplica.checkpoint(4, ONE.digest())), List.of(), List.of());
-        assertTrue(find(node.receive(1, sync(1, body)), Effect.Behind.class).isPresent());
+        assertTrue(find(node.receive(1, sync(1, body)), Effect.Behind.class).isEmpty());
     }
 
     @Test

@@ -54,7 +54,7 @@ class MessageCodecTest {
                 new Message.StopData(data),
                 TestReplica.sync(new Slot(0, 3, 0), List.of(data, TestReplica.stopData(1, 3, BODY))),
                 new Message.Checkpoint(TestReplica.vote(1, SignedKind.CHECKPOINT, new Slot(0, 0, 4), ONE.digest())),
-                new Message.Status(1, 2, true, 3, 4, 5, 6, 7),
+                new Message.Status(1, 2, true, 3, 4, 5, 6, 7, true),
                 new Message.Ping(7),
                 new Message.Pong(),
                 new Message.Probe(-7),

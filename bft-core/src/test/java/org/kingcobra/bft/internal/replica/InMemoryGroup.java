@@ -234,6 +234,10 @@ final class InMemoryGroup {
         final List<Long> executed = new ArrayList<>();
         int rejoins;
         boolean isCutOff;
+
+        /** Whether an install cuts it off, as a long one does. */
+        boolean isCutOffByInstall;
+
         boolean miscounts;
         boolean isDiskHung;
         long syncMicros;
@@ -371,6 +375,7 @@ final class InMemoryGroup {
         @Override
         public void restored(BatchExecutor state) {
             restored.add(state.sequence());
+            isCutOff |= isCutOffByInstall;
         }
 
         @Override

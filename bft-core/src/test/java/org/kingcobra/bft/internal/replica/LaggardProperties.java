@@ -54,6 +54,35 @@ class LaggardProperties {
         assertEquals(List.of(), List.copyOf(laggard.suspects));
     }
 
+    /** A replica is silent while it installs a state, here for more than 20 leader timeouts. */
+    @Property(tries = 2)
+    void aLaggardNeedsOneStateAlthoughItsInstallOutlastsCheckpointsAndLeaders(@ForAll boolean isDurable) {
+        InMemoryGroup group = new InMemoryGroup(4);
+        group.ballast = "b".repeat(100_000);
+        for (int replicaId = 0; replicaId < 4; replicaId++) {
+            group.replica(replicaId).start(isDurable ? Durability.DURABLE : Durability.MEMORY);
+        }
+        InMemoryGroup.Node laggard = group.replica(LAGGARD);
+        laggard.isCutOff = true;
+        load(group, 20 * CHECKPOINT_INTERVAL);
+        laggard.isCutOff = false;
+        laggard.isCutOffByInstall = true;
+        for (int rounds = 0; laggard.restored.isEmpty(); rounds++) {
+            assertTrue(rounds < 100, () -> laggard.node().toString());
+            load(group, 1);
+        }
+        for (int i = 0; i < 5; i++) {
+            load(group, CHECKPOINT_INTERVAL);
+            group.pass(4 * InMemoryGroup.SETTINGS.leaderTimeoutMicros());
+        }
+        laggard.isCutOff = false;
+        load(group, 2 * CHECKPOINT_INTERVAL);
+        group.pass(InMemoryGroup.SETTINGS.leaderTimeoutMicros());
+        assertEquals(
+                group.replica(0).sequence(), laggard.sequence(), () -> laggard.node() + " took " + laggard.restored);
+        assertEquals(1, laggard.restored.size());
+    }
+
     private static boolean isLevel(InMemoryGroup group) {
         return group.replica(LAGGARD).sequence() + CHECKPOINT_INTERVAL
                 > group.replica(0).sequence();

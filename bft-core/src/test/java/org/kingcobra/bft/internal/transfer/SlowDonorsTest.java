@@ -33,6 +33,12 @@ class SlowDonorsTest {
     private long delayMicros = 10;
     private long letters;
     private long polls;
+
+    /** The time of a chunk on a thin link that all donors share; 0 for a fast link. */
+    private long chunkMicros;
+
+    private long linkFreeMicros;
+    private long chunks;
     private IntPredicate isMute = replicaId -> false;
     private Runnable onShow = () -> {};
     private IntToLongFunction extraMicros = replicaId -> 0;
@@ -79,6 +85,11 @@ class SlowDonorsTest {
                     boolean isPrompt = send.message() instanceof TransferMessage.NewestCheckpoint;
                     long extra = isPrompt ? 0 : extraMicros.applyAsLong(replicaId);
                     long arrival = nowMicros + delayMicros + extra;
+                    if (chunkMicros > 0 && send.message() instanceof TransferMessage.FoundChunk) {
+                        chunks++;
+                        linkFreeMicros = Math.max(linkFreeMicros, arrival) + chunkMicros;
+                        arrival = linkFreeMicros;
+                    }
                     onTheirWay.add(new Letter(arrival, letters, replicaId, send.to(), send.message()));
                 }
             } else if (effect instanceof TransferEffect.Show) {
@@ -98,6 +109,18 @@ class SlowDonorsTest {
                 Optional.of(LARGE.state()),
                 installed.map(install -> install.state().state()));
         assertEquals(1, polls, "the other donor is as good as before");
+    }
+
+    @Test
+    void aThinLinkCarriesNearlyEveryChunkOnlyOnce() {
+        givenBy();
+        replicas.subList(0, TAKER).forEach(replica -> replica.keep(LARGER));
+        chunkMicros = SETTINGS.answerMicros() / 12;
+        runUntil(1_000 * SETTINGS.answerMicros());
+        assertTrue(installed.isPresent());
+        assertTrue(
+                chunks < 1.05 * LARGER.manifest().chunks(),
+                chunks + " of " + LARGER.manifest().chunks());
     }
 
     @Test

@@ -42,7 +42,8 @@ final class CatchUpCheck {
                 .filter(peer -> isHonest.test(peer) && firstServed.getOrDefault(peer, Long.MAX_VALUE) <= sequence)
                 .toList();
         return sources.size() > membership.size().f() && nowMicros - progressMicros < stalledMicros
-                ? Optional.of("it fetches a state, although the replicas " + sources + " serve its next batch " + sequence)
+                ? Optional.of(
+                        "it fetches a state, although the replicas " + sources + " serve its next batch " + sequence)
                 : Optional.empty();
     }
 }

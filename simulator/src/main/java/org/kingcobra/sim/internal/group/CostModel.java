@@ -1,10 +1,10 @@
 package org.kingcobra.sim.internal.group;
 
-import java.util.concurrent.TimeUnit;
 import com.google.protobuf.ByteString;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.execution.Execution;

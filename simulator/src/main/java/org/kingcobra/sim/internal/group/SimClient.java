@@ -490,7 +490,10 @@ final class SimClient {
             }
             notSent.signed(envelope, send.operations());
             group.publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
-            send.leader().ifPresentOrElse(leader -> send(leader, bytes), () -> send(bytes));
+            if (send.recipients().isEmpty()) {
+                send(bytes);
+            }
+            send.recipients().forEach(replica -> send(replica, bytes));
         } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {
             group.reach(Mark.CLIENT_RETRIED);
             send(repeat.envelope());

@@ -1,16 +1,15 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.sim.random.RandomStream;
-import com.google.common.primitives.Ints;
-import java.util.concurrent.atomic.AtomicLong;
-import static org.kingcobra.sim.check.InvariantId.ONE_SNAPSHOT;
 import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
+import static org.kingcobra.sim.check.InvariantId.ONE_SNAPSHOT;
 import static org.kingcobra.sim.check.InvariantId.VOTES_ARE_KEPT;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Durability;
@@ -64,6 +63,7 @@ import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.random.RandomStream;
 
 /** One replica in a simulation: the one that production runs, on simulated links and time. */
 final class SimReplica {
@@ -334,8 +334,8 @@ final class SimReplica {
         if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
             ReplicaNode receiver = node();
             if (ordering.message() instanceof Message.Status status && hears()) {
- catchUp.received(from, status);
-}
+                catchUp.received(from, status);
+            }
             receiver.receive(from, ordering.message(), clock.nowMicros());
             if (ordering.message() instanceof Message.Echo echo) {
                 group.echoes(replicaId).received(from, receiver.awakeMicros() - echo.sentMicros());
@@ -540,7 +540,8 @@ final class SimReplica {
             order().filter(order -> isAlive() && !group.isByzantine(replicaId))
                     .flatMap(order -> catchUp.objection(
                             sequence, order.membership(), peer -> !group.isByzantine(peer), clock.nowMicros()))
-                    .ifPresent(why -> group.violate(new Violation(ONE_SNAPSHOT, group.nowMicros(), replicaId, sequence, why)));
+                    .ifPresent(why ->
+                            group.violate(new Violation(ONE_SNAPSHOT, group.nowMicros(), replicaId, sequence, why)));
         }
 
         @Override
@@ -550,7 +551,8 @@ final class SimReplica {
                 state.forEachStoredPage(page -> pages.incrementAndGet());
                 long slowMicros = installs.below(SLOW_INSTALLS) > 0
                         ? 0
-                        : installs.below(Ints.saturatedCast(SLOW_INSTALLS * group.settings().leaderTimeoutMicros()));
+                        : installs.below(Ints.saturatedCast(
+                                SLOW_INSTALLS * group.settings().leaderTimeoutMicros()));
                 costs.installed(pages.get(), slowMicros);
                 catchUp.progressed(clock.nowMicros());
                 group.publish(new Restored(group.nowMicros(), replicaId, state.sequence(), state.chainHead()));

@@ -212,7 +212,8 @@ public final class SimDisk implements Storage {
 
     @Override
     public byte[] read(String file, int offset, int length) {
-        Writes write = written.getOrDefault(file, retired.getOrDefault(file, Writes.NONE)).upTo(offset + 1);
+        Writes write = written.getOrDefault(file, retired.getOrDefault(file, Writes.NONE))
+                .upTo(offset + 1);
         return TileStore.slice(write.last, offset - (write.size - write.last.size()), length)
                 .toByteArray();
     }
