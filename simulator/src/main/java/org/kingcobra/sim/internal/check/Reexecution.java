@@ -106,6 +106,7 @@ final class Reexecution implements Check, Order {
     public OptionalLong positionOf(OperationId id, RequestedOperation operation) {
         return windows.taken(id)
                 .filter(taken -> taken.operation().equals(operation))
+                .filter(taken -> !taken.reply().is(CoreStatus.DEADLINE_EXCEEDED)) // It was late or withdrawn.
                 .map(taken -> OptionalLong.of(taken.position()))
                 .orElse(OptionalLong.empty());
     }
