@@ -369,6 +369,9 @@ public interface Client extends AutoCloseable {
      * Resends a command whose outcome is unknown, and returns its untyped reply. The command keeps its original id, so
      * it takes effect at most once. The timeout starts again with this call.
      *
+     * <p>The reply is {@link CoreStatus#DEADLINE_EXCEEDED} if the command has expired, or the client has withdrawn it
+     * from an overloaded group. It has then not run and never will, so you may submit it anew.
+     *
      * @param operation the id from {@link IndeterminateOutcomeException#operation}
      * @return a future that completes with the reply, or exceptionally with a {@link ClientException}
      * @throws IllegalArgumentException if the id is not that of a recent operation of this client object whose outcome

@@ -12,6 +12,7 @@ package org.kingcobra.bft.internal.client;
  * <ol>
  *   <li>An answer after the target sets the limit to that number, and to 1 at least.
  *   <li>An earlier answer raises the limit to that number, and to 4 n at most, because the next operations may cost more.
+ *       If it is about as fast as the fastest one, that is n + 1 at least. Otherwise rounding would keep a distant client's small limit for ever.
  *   <li>If n has grown and the latency has not, the latency is distance and not work. The limit then rises to 16 n.
  *   <li>After a timeout without any answer, or after a withdrawal, the limit is at most the initial one.
  * </ol>
@@ -100,10 +101,9 @@ final class ConcurrencyLimit {
     void onAnswer(Departure departure, int operations, long nowMicros) {
         int inFlight = departure.ahead() + operations;
         long micros = Math.max(1, nowMicros - departure.sentMicros());
-        boolean showsNoQueue = inFlight > initial
-                && inFlight - fastestInFlight >= (fastestInFlight + 3) / 4
-                && micros - fastestMicros <= fastestMicros / 8
-                && fastestInFlight > 0;
+        boolean isNearFastest = fastestInFlight > 0 && micros - fastestMicros <= fastestMicros / 8;
+        boolean showsNoQueue =
+                isNearFastest && inFlight > initial && inFlight - fastestInFlight >= (fastestInFlight + 3) / 4;
         if (micros < fastestMicros) {
             fastestMicros = micros;
             fastestInFlight = inFlight;
@@ -120,7 +120,7 @@ final class ConcurrencyLimit {
         } else if (showsNoQueue) {
             raise(Double.MAX_VALUE, (double) GROWTH_WITHOUT_QUEUE * inFlight, nowMicros);
         } else {
-            raise(fitting, (double) GROWTH * inFlight, nowMicros);
+            raise(isNearFastest ? Math.max(fitting, inFlight + 1) : fitting, (double) GROWTH * inFlight, nowMicros);
         }
     }
 

@@ -160,4 +160,26 @@ class ConcurrencyLimitTest {
 
         assertEquals(8_000, answeredMicros.size());
     }
+
+    @ParameterizedTest
+    @CsvSource({"600, 2", "450, 1"})
+    void aDistantClientRegainsItsLimitAfterAPause(int roundTripMillis, int timeoutSeconds) {
+        roundTripMicros = roundTripMillis * MILLI;
+        Caller caller = new Caller(timeoutSeconds * SECOND);
+        for (int second = 0; second < 60; second += 3) {
+            caller.callAt(second * SECOND);
+        }
+        at(2 * SECOND, () -> idleFromMicros = (3 + timeoutSeconds) * SECOND);
+        for (long micros = 60 * SECOND; micros < 90 * SECOND; micros += 10 * MILLI) {
+            caller.callAt(micros);
+        }
+
+        run();
+
+        assertEquals(
+                2_000,
+                answeredMicros.stream()
+                        .filter(micros -> micros - roundTripMicros >= 70 * SECOND)
+                        .count());
+    }
 }
