@@ -28,6 +28,9 @@ final class StorageQuota {
     /** Sizes are rounded up to this, so most updates of an entry leave the accounts alone. */
     private static final int GRAIN_BYTES = 32;
 
+    /** Only the group's limit binds such a service. {@link Long#MAX_VALUE} would exempt it from that too. */
+    private static final long UNDECLARED_BYTES = Long.MAX_VALUE - 1;
+
     private final WorkMeter work;
     private final StorageUsage accounts;
     private final StorageBudget group;
@@ -39,7 +42,7 @@ final class StorageQuota {
         accounts = new StorageUsage(space, "$");
         group = space.journal().storage();
         group.register(space, "", accounts::totalBytes, () -> capacityIn(space.version()), accounts::heldBy);
-        capacityByVersion.put(Mount.FIRST_VERSION, Definition.DEFAULT_CAPACITY_BYTES);
+        capacityByVersion.put(Mount.FIRST_VERSION, UNDECLARED_BYTES);
     }
 
     void setCapacity(int since, long bytes) {

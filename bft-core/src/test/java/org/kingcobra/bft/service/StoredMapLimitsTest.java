@@ -17,6 +17,7 @@ import org.kingcobra.bft.internal.store.Compaction;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.typed.KeyCodec;
+import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.state.Journal;
@@ -70,6 +71,23 @@ class StoredMapLimitsTest {
         assertEquals(0, fill(first, "bob"));
         assertEquals(32, fill(mapOf(String.class, 1 << 30), "bob"));
         assertEquals(1_000, fill(mapOf(String.class, Long.MAX_VALUE), "bob"));
+    }
+
+    @Test
+    void aServiceWithoutACapacityFollowsTheGroupsLimit() {
+        StateSpace space = new StateSpace("store", journal);
+        AtomicReference<ServiceMap<String, String>> map = new AtomicReference<>();
+        Services.define(space, service -> {
+            map.set(service.map("map", String.class, String.class));
+            return map;
+        });
+        space.enter(1, space.seal());
+        journal.storage().limitTo(1 << 20);
+        assertEquals(512, fill(requireNonNull(map.get()), "alice"));
+
+        journal.storage().limitTo(40L << 30);
+
+        assertEquals(new Usage(512 << 10, 40L << 30), journal.storage().usage().get("store"));
     }
 
     @Test

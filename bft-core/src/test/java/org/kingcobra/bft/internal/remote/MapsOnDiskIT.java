@@ -29,7 +29,6 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.model.Usage;
-import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.testing.FreeAddresses;
@@ -115,7 +114,7 @@ class MapsOnDiskIT {
             assertEquals(List.of(), client.faults());
             assertEquals(List.of(), FaultRecord.read(client).convictions());
             assertEquals(0, metrics.count(ReplicaMetrics.Count.DIVERGENCES));
-            Usage full = new Usage(ENTRIES * 1_056L, Definition.DEFAULT_CAPACITY_BYTES);
+            Usage full = new Usage(ENTRIES * 1_056L, (long) group.config.rules().storedMebibytesMax() << 20);
             ChronicleGroup.await(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
                     .allMatch(member -> member.report()
                             .map(report -> report.storage().get("texts"))
