@@ -157,7 +157,8 @@ public interface ReplicaGroup extends AutoCloseable {
      *     {@link org.kingcobra.bft.service.GroupSetting}. It changes in every service that has it
      * @param value the text of the new value
      * @throws RefusedException if no service has the setting, or the value is invalid. The storage limit cannot shrink,
-     *     and cannot exceed what this JVM's heap holds for all replicas
+     *     and cannot exceed what this JVM's heap holds for all replicas. An authority that needs several approvals must
+     *     propose the change instead
      * @throws GroupStoppedException if the group has stopped
      * @throws java.util.concurrent.CancellationException if the thread is interrupted; the change may still take effect
      */

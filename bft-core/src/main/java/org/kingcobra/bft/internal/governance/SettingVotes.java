@@ -24,6 +24,14 @@ public final class SettingVotes {
         votes = space.map(COLLECTION, Codec.CLIENT, Codec.BYTES);
     }
 
+    /** Where several keys share the authority, not even a quorum of replicas may bypass its threshold. */
+    public static boolean areAllowedIn(Configuration current) {
+        return current.authority()
+                .map(authority ->
+                        authority.threshold() == 1 && authority.parties().isEmpty())
+                .orElse(true);
+    }
+
     /** Counts a vote in place of the voter's last one. If it completes a quorum, returns true and forgets all votes. */
     public boolean approves(Configuration current, ClientId voter, Digest change) {
         votes.put(voter, change.bytes());

@@ -71,6 +71,8 @@ public enum CoreReason implements Reason {
     SETTING_REJECTED("the service rejects this value of {0}: use a value like '{1}'"),
     SETTING_OUT_OF_RANGE("the service rejects this value: use a whole number from {0} to {1}"),
     UNKNOWN_SETTING("no service has a changeable setting of this name: check its spelling, and the mounted services"),
+    SETTING_NEEDS_PROPOSAL("several keys govern this group, so its replicas cannot change a setting:"
+            + " propose the change with GroupAuthority.proposeRequest"),
     STORAGE_LIMIT_LOWERED("the storage limit can only grow: use at least {0}, or recover into a smaller group"),
     HEAP_TOO_SMALL("{0} MiB of storage need a heap of {1} MiB and a data folder for each replica, and the replicas {2}"
             + " have not announced that much: restart them with a larger -Xmx, or replace them"),

@@ -15,8 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -116,6 +119,27 @@ class StorageLimitTest {
         assertEquals(List.of(1_280L, 128L), limitAndHeap());
         group.order(KEYS.get(2), vote).orThrow();
         assertEquals(List.of(5_000L, 500L), limitAndHeap());
+    }
+
+    @Test
+    void votersCannotActForAnAuthorityThatNeedsSeveralKeys() {
+        List<ClientId> holders =
+                List.of(AUTHORITY.id(), ServiceHarness.identity("second").id());
+        GovernedExecutor shared =
+                new GovernedExecutor(new Genesis(GENESIS.nonce(), GENESIS.replicas(), holders, 2), FOR_128_MIB);
+        ByteString vote = CoreCommands.changeSetting("storedMebibytesMax", "1280");
+
+        KEYS.stream().limit(4).forEach(voter -> expect(CoreStatus.NOT_THE_AUTHORITY, shared.order(voter, vote)));
+    }
+
+    @Test
+    void votersCannotActForParties() {
+        ServiceHarness parties = ServiceHarness.ofParties(List.of("bank", "shop"), 2, IdempotencyService.mount());
+        ByteString vote = CoreCommands.changeSetting("requestIdSeconds", "1");
+
+        expect(
+                CoreStatus.NOT_THE_AUTHORITY,
+                parties.execute(ServiceHarness.identity("replica 0"), CoreCommands.TAG, vote));
     }
 
     @Test

@@ -41,6 +41,9 @@ final class ModelStorageLimit {
         Configuration current = members.at(step.sequence());
         Predicate<ClientId> isVoter = key -> current.votes(current.replicaIdOf(key));
         require(isVoter.test(step.sender()), CoreRefusal.SETTING_OF_NO_VOTER);
+        require(
+                current.parties().isEmpty() && current.authority().stream().allMatch(keys -> keys.threshold() == 1),
+                CoreRefusal.SETTING_OF_A_SHARED_AUTHORITY);
         long others = votes.keySet().stream()
                 .filter(key -> !key.equals(step.sender()) && isVoter.test(key) && change.equals(votes.get(key)))
                 .count();

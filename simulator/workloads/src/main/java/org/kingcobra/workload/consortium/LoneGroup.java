@@ -27,6 +27,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Violation;
@@ -83,8 +84,11 @@ public final class LoneGroup implements Venue {
         return new OperationId(key, calls.count(key) + 1L);
     }
 
-    /** Changes a group setting by the vote of the only replica. */
-    public Reply changeSetting(String name, String value) {
+    /** Changes a group setting as the parties decide, or without parties by the vote of the only replica. */
+    public Reply changeSetting(String service, String name, String value) {
+        if (!partyKeys.isEmpty()) {
+            return govern(AuthorityCommands.request(new ChangeSetting(name, value).requestTo(service)));
+        }
         return harness.execute(
                 ServiceHarness.identity("replica 0"), CoreCommands.TAG, CoreCommands.changeSetting(name, value));
     }

@@ -324,8 +324,8 @@ final class LedgerOracle {
     }
 
     void setSupplyCap(long cap) {
-        Reply reply = group.changeSetting("supplyCap", Long.toString(cap));
-        LedgerStep step = unsigned("a new supply cap", ClientId.AUTHORITY, reply);
+        Reply reply = group.changeSetting(Ledger.NAME, "supplyCap", Long.toString(cap));
+        LedgerStep step = unsigned("a new supply cap", ClientId.AUTHORITY, reply.isDone() ? Reply.DONE : reply);
         judgeBatch(step, () -> {
             coins.supplyCap = cap;
             return Reply.DONE;
