@@ -305,7 +305,7 @@ final class ReplicaFolder implements Closeable {
 
     /**
      * One file of a {@link FileStorage}. A file that grows between syncs is preallocated with zeros, because a sync is
-     * faster if the size stays the same. One thread writes, and any thread may read the allocated size.
+     * faster if the size stays the same. One thread writes, and any thread may read the name and the allocated size.
      */
     static final class GrowingFile {
         private static final int READ_BYTES = 64 << 10;
@@ -314,7 +314,7 @@ final class ReplicaFolder implements Closeable {
         private static final ByteBuffer ZEROS =
                 ByteBuffer.allocateDirect(AHEAD_BYTES_MAX).asReadOnlyBuffer();
 
-        private Path path;
+        private volatile Path path;
         private volatile long allocated;
         private long written;
         private boolean wasSynced;
@@ -358,7 +358,7 @@ final class ReplicaFolder implements Closeable {
 
         /** The number of zeros to preallocate after this sync. */
         long bytesToPreallocate() {
-            String name = path.getFileName().toString();
+            String name = name();
             if (name.startsWith(LogFiles.PAGES) || VoteRing.holds(name)) {
                 return 0; // Such a file grows in large steps, so zeros would double the writes.
             }
@@ -394,8 +394,12 @@ final class ReplicaFolder implements Closeable {
             }
         }
 
+        String name() {
+            return path.getFileName().toString();
+        }
+
         boolean isSegment() {
-            return path.getFileName().toString().startsWith(LogFiles.SEGMENT);
+            return name().startsWith(LogFiles.SEGMENT);
         }
 
         /** Renames the file. */

@@ -22,7 +22,9 @@ import org.kingcobra.bft.internal.message.Message;
  * <ol>
  *   <li>No source is left.
  *   <li>At most f sources are left, which may all be faulty. They have supplied nothing for {@link #DOUBTED_TIMEOUTS}
- *       leader timeouts, or have been the only ones for {@link #DOUBTED_TIMEOUTS_MAX}.
+ *       leader timeouts.
+ *   <li>For {@link #DOUBTED_TIMEOUTS_MAX} leader timeouts, at most f sources have reached that checkpoint. The others lag too,
+ *       so faulty peers could set the pace.
  *   <li>Nobody has supplied anything for {@link #STALLED_TIMEOUTS} leader timeouts and the transit of a full batch from
  *       each peer.
  * </ol>
@@ -43,6 +45,9 @@ final class CatchUp {
 
     /** The highest certified checkpoint, while this replica has not executed so far. */
     private Optional<Certificate> ahead = Optional.empty();
+
+    /** The checkpoint that a trusted source has reached. It moves only when this replica has, because a STATUS may be old. */
+    private long goal;
 
     private long lastExecuted;
     private long heardMicros;
@@ -112,9 +117,11 @@ final class CatchUp {
             lastExecuted = executed;
             progressMicros = state.nowMicros;
         }
-        int sources = sources(state.instances.delivered() + 1);
-        boolean isDoubted = sources < state.membership.size().oneCorrect();
-        trustedMicros = isDoubted ? trustedMicros : state.nowMicros;
+        goal = goal > executed ? goal : ahead.orElseThrow().sequence();
+        int oneCorrect = state.membership.size().oneCorrect();
+        trustedMicros = sources(goal) < oneCorrect ? trustedMicros : state.nowMicros;
+        int sources = sources(Long.MIN_VALUE);
+        boolean isDoubted = sources < oneCorrect;
         long timeoutMicros = timeout.undoubledMicros();
         long patienceMicros = isDoubted ? DOUBTED_TIMEOUTS * timeoutMicros : stalledMicros(timeoutMicros);
         if (sources == 0
@@ -129,13 +136,14 @@ final class CatchUp {
         return STALLED_TIMEOUTS * timeoutMicros + Body.transitMicros(peers * state.settings.batchBytesMax());
     }
 
-    /** The other voters of the newest known configuration that may have this batch. */
-    private int sources(long sequence) {
+    /** The other voters of the newest known configuration that may have the next batch, and may have executed so far. */
+    private int sources(long executed) {
+        long next = state.instances.delivered() + 1;
         List<Integer> voters = state.membership.chain().newest().voters();
         return (int) voters.stream()
                 .filter(voter -> voter != state.me)
                 .map(statuses::get)
-                .filter(status -> status == null || status.firstServed() <= sequence)
+                .filter(status -> status == null || (status.firstServed() <= next && status.executed() >= executed))
                 .count();
     }
 }

@@ -131,9 +131,7 @@ final class Offering {
     private Run run(long first, long last) {
         long next = first;
         long bytes = 0;
-        while (next <= last
-                && next - first < DECISIONS_MAX
-                && bytes < Math.min(DECISION_BYTES_MAX, state.settings.batchBytesMax())) {
+        while (next <= last && next - first < DECISIONS_MAX && bytes < runBytesMax(state.settings)) {
             OptionalLong batchBytes = state.decidedBytes(next);
             if (batchBytes.isEmpty()) {
                 break;
@@ -142,6 +140,11 @@ final class Offering {
             next++;
         }
         return new Run(next - 1, bytes + (next - first) * SIGNATURE_BYTES * state.quorum());
+    }
+
+    /** A run ends with the batch that reaches this size. */
+    static long runBytesMax(OrderSettings settings) {
+        return Math.min(DECISION_BYTES_MAX, settings.batchBytesMax());
     }
 
     Optional<Batch> batch(Body body) {

@@ -77,6 +77,11 @@ final class Pulling {
     private long nextWakeMicros = Long.MAX_VALUE;
     private long replayWaitedMicros = Long.MIN_VALUE;
 
+    /** When the last pull of decisions ended, and until when its holder rests. */
+    private long lastRunEndedMicros = Long.MIN_VALUE;
+
+    private long lastRunRestMicros = Long.MIN_VALUE;
+
     Pulling(OrderState state, LeaderTimeout timeout) {
         this.state = state;
         this.timeout = timeout;
@@ -159,23 +164,32 @@ final class Pulling {
         long tookMicros = state.nowMicros - offer.sinceMicros();
         long untilMicros = state.nowMicros + (hasArrived ? REST_FACTOR : FAILED_REST_FACTOR) * tookMicros;
         restsUntilMicros.merge(offer.holder(), untilMicros, Math::max);
+        if (offer.body().kind() == Body.Kind.DECIDED) {
+            lastRunEndedMicros = state.nowMicros;
+            lastRunRestMicros = restUntilMicros(offer);
+        }
         if (!hasArrived) {
             doubtedUntilMicros.merge(offer.holder(), untilMicros, Math::max);
         }
         return true;
     }
 
-    /** Only verified bytes earn time, so a faulty holder can stretch a run to a fixed rate, and no further. */
+    /** Only verified bytes earn time, and no more than a correct holder sends in one run. That bounds what a faulty one gains. */
     private long dueMicros(Pull pull) {
         Body body = pull.offer().body();
         if (body.kind() != Body.Kind.DECIDED || state.nowMicros < pull.dueMicros()) {
             return pull.dueMicros();
         }
         long arrivedBytes = 0;
-        for (long sequence = body.first(); sequence <= Math.min(body.last(), state.instances.delivered()); sequence++) {
-            arrivedBytes += state.decidedBytes(sequence).orElse(0) + (long) Offering.SIGNATURE_BYTES * state.quorum();
+        long certificateBytes = 0;
+        long last = Longs.min(body.last(), state.instances.delivered(), body.first() + Offering.DECISIONS_MAX);
+        long bytesMax = Offering.runBytesMax(state.settings);
+        for (long sequence = body.first(); sequence <= last && arrivedBytes < bytesMax; sequence++) {
+            arrivedBytes += state.decidedBytes(sequence).orElse(0);
+            certificateBytes += (long) Offering.SIGNATURE_BYTES * state.quorum();
         }
-        return pull.dueMicros() + SLOW_RUN_FACTOR * Body.transitMicros(arrivedBytes);
+        return pull.dueMicros()
+                + SLOW_RUN_FACTOR * Body.transitMicros(Math.min(arrivedBytes, bytesMax) + certificateBytes);
     }
 
     private long restUntilMicros(Offer offer) {
@@ -274,14 +288,21 @@ final class Pulling {
     /**
      * Peers repeat their offers once in each status period. A slow peer could offer first each time, and so always be asked. If
      * its last delivery was slow, we therefore wait one period for other offers. On a thin link all deliveries are slow,
-     * so a replay waits at most once in {@link #PERIODS_PER_WAIT} periods.
+     * so a replay waits at most once in {@link #PERIODS_PER_WAIT} periods, unless the peer is slower than the last one. An offer
+     * of decisions may stand for ever, so that wait begins anew after each run.
      */
     private long othersOfferByMicros(Offer offer) {
         long periodMicros = state.settings.statusMicros() + state.roundTrips.toQuorumMicros();
-        boolean wasSlow = restUntilMicros(offer) > offer.sinceMicros() + REST_FACTOR * periodMicros;
-        boolean hasJustWaited = offer.body().kind() == Body.Kind.DECIDED
-                && offer.sinceMicros() < replayWaitedMicros + PERIODS_PER_WAIT * periodMicros;
-        return offer.sinceMicros() + (wasSlow && !hasJustWaited ? periodMicros : 0);
+        long restMicros = restUntilMicros(offer);
+        boolean isRun = offer.body().kind() == Body.Kind.DECIDED;
+        long sinceMicros = isRun && restMicros >= lastRunRestMicros
+                ? Math.max(offer.sinceMicros(), lastRunEndedMicros)
+                : offer.sinceMicros();
+        boolean wasSlow = restMicros > sinceMicros + REST_FACTOR * periodMicros;
+        boolean hasJustWaited = isRun
+                && restMicros <= lastRunRestMicros
+                && sinceMicros < replayWaitedMicros + PERIODS_PER_WAIT * periodMicros;
+        return wasSlow && !hasJustWaited ? sinceMicros + periodMicros : offer.sinceMicros();
     }
 
     /**
@@ -341,11 +362,11 @@ final class Pulling {
         return known.isPresent();
     }
 
-    /** Whether a recent batch holds the envelope, which its holder had not executed yet. */
+    /** Whether a recent batch holds the envelope, which its holder had not executed yet. Any peer can cause this, so it reads no disk. */
     private boolean wasExecuted(Body envelope) {
         long executed = state.instances.executed();
         return LongStream.rangeClosed(Math.max(envelope.first(), executed - state.settings.window()), executed)
-                .mapToObj(state::decision)
+                .mapToObj(sequence -> state.instances.find(sequence).flatMap(Instance::asDecided))
                 .flatMap(Optional::stream)
                 .anyMatch(decided -> decided.batch().digests().contains(envelope.digest()));
     }

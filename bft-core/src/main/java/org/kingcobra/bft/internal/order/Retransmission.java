@@ -79,7 +79,8 @@ final class Retransmission {
         boolean isBusy = waiting.isPresent()
                 || !state.isMember()
                 || !state.regencies.isActive()
-                || !state.instances.after(state.instances.executed()).isEmpty();
+                || !state.instances.after(state.instances.executed()).isEmpty()
+                || catchUp.isFarBehind();
         return statusTimerMicros + (isBusy ? state.settings.statusMicros() : state.settings.idleStatusMicros());
     }
 

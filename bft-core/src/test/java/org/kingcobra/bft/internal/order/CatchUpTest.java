@@ -9,7 +9,10 @@ import static org.kingcobra.bft.internal.order.TestReplica.count;
 import static org.kingcobra.bft.internal.order.TestReplica.sent;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Body;
@@ -141,5 +144,112 @@ class CatchUpTest {
             assertFalse(sent(node.waitUntil(node.now + TIMEOUT_MICROS)).contains("Want >2"));
         }
         assertTrue(sent(node.waitUntil(node.now + 8 * TIMEOUT_MICROS)).contains("Want >2"));
+    }
+
+    @Test
+    void anotherLaggardLendsNoTrustToASourceThatDrips() {
+        serves(0, 1);
+        serves(3, HEAD);
+        assertFalse(fetchesOnACertificate());
+        boolean fetches = false;
+        for (int i = 0; i <= CatchUp.DOUBTED_TIMEOUTS_MAX && !fetches; i++) {
+            node.receive(2, new Message.Status(0, 0, true, 0, node.replica.executed() + 1, 0, 0, 1, true));
+            fetches = fetchesWithin(1);
+            replaysOneBatch();
+        }
+        assertTrue(fetches);
+    }
+
+    @Test
+    void aReplicaThatIsFarBehindAsksForDecisionsInEachBusyPeriod() {
+        List.of(0, 2, 3).forEach(peer -> serves(peer, 1));
+        List<Effect> effects = node.waitUntil(node.now + 10 * SETTINGS.statusMicros());
+        assertEquals(10, sent(effects).stream().filter("Status"::equals).count());
+    }
+
+    /** Peer 0 offers all decisions, is asked for those of the log, and delivers some at once. */
+    private void beginsEndlessRun(int decisions) {
+        Message offer = new Message.Have(Body.decisions(1, HEAD), 2_000);
+        assertEquals(List.of("Want >0"), sent(node.receive(0, offer)));
+        node.receive(0, offer);
+        for (long sequence = 1; sequence <= decisions; sequence++) {
+            node.decides(sequence, TestReplica.batch("x".repeat(90)));
+        }
+    }
+
+    @Test
+    void aRunEarnsNoTimeBeyondTheSizeOfOneBody() {
+        beginsEndlessRun(9);
+        node.receive(2, new Message.Have(Body.decisions(10, 10), 100));
+        assertTrue(sent(node.waitUntil(node.now + 8 * TIMEOUT_MICROS)).contains("Want >2"));
+    }
+
+    @Test
+    void aStandingOfferOfASlowPeerWaitsForTheOffersOfTheOthersAfterEachRun() {
+        beginsEndlessRun(1);
+        node.waitUntil(node.now + 3 * TIMEOUT_MICROS);
+        List<Effect> effects = new ArrayList<>();
+        for (long sequence = 2; sequence <= 10; sequence++) {
+            node.decides(sequence, TestReplica.batch("of " + sequence));
+        }
+        for (long sequence = 1; sequence <= 10; sequence++) {
+            effects.addAll(sequence % 4 == 0 ? node.executes(sequence, STATE) : node.executes(sequence));
+        }
+        effects.addAll(node.receive(0, new Message.StableCheckpoint(TestReplica.checkpoint(8, STATE))));
+        for (long sequence = 11; sequence <= 13; sequence++) {
+            effects.addAll(node.receive(2, new Message.Have(Body.decisions(sequence, sequence), 100)));
+            effects.addAll(node.decides(sequence, TestReplica.batch("of " + sequence)));
+        }
+        assertEquals(
+                List.of("Want >2", "Want >2", "Want >2"),
+                sent(effects).stream().filter(text -> text.startsWith("Want")).toList());
+    }
+
+    @Test
+    void anOfferOfAnEnvelopeMakesTheLeaderReadNoDisk() {
+        TestReplica leader = TestReplica.of(0);
+        leader.executesUpTo(4, STATE);
+        leader.receive(2, new Message.StableCheckpoint(TestReplica.checkpoint(4, STATE)));
+        List<Long> reads = new ArrayList<>();
+        leader.replica.serveFrom(new DecisionLog() {
+            @Override
+            public long firstSequence() {
+                return 1;
+            }
+
+            @Override
+            public OptionalLong batchBytes(long sequence) {
+                return OptionalLong.of(1);
+            }
+
+            @Override
+            public Optional<Message.Decided> read(long sequence) {
+                reads.add(sequence);
+                return Optional.empty();
+            }
+
+            @Override
+            public void retain(Demand demand) {}
+        });
+        leader.receive(3, new Message.Have(new Body(Body.Kind.FORWARD, 0, STATE), 100));
+        assertEquals(List.of(), reads);
+    }
+
+    @Test
+    void extremeNumbersInAStatusOrAnOfferStopNoReplica() {
+        node.executesUpTo(6, STATE);
+        node.receive(2, new Message.StableCheckpoint(TestReplica.checkpoint(4, STATE)));
+        List<Long> numbers = List.of(Long.MIN_VALUE, -1L, 0L, 5L, Long.MAX_VALUE - 1, Long.MAX_VALUE);
+        for (long one : numbers) {
+            for (long other : numbers) {
+                node.now += SETTINGS.statusMicros();
+                node.receive(3, new Message.Status(0, 0, true, 0, one, other, other, one, true));
+                node.receive(3, new Message.Want(Body.decisions(one, other)));
+                node.receive(3, new Message.Have(Body.decisions(one, other), Integer.MAX_VALUE));
+                node.replica.trimDecisions(0, 0);
+            }
+        }
+        node.executesUpTo(7, STATE);
+        assertEquals(7, node.replica.executed());
     }
 }

@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.kingcobra.bft.internal.log.RetainedSegments;
 import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.SimEvent;
@@ -31,7 +32,7 @@ import org.kingcobra.sim.internal.kernel.SimDisk.DiskUse;
  * <p>Page files may be older; those of one snapshot hold at most twice as much as the largest. Files from before a
  * crash may stay until as many checkpoints have settled again. Nothing settles on a disk that is full or fails.
  *
- * <p>The ring of votes has a fixed bound of its own.
+ * <p>The ring of votes has a fixed bound of its own. The segments for lagging peers are bounded by the size of the state.
  */
 final class DiskBounds implements Check {
     /** The newest settled checkpoint and the four before it. */
@@ -42,6 +43,9 @@ final class DiskBounds implements Check {
 
     /** The file that marks a first boot, and the marker of intact pages, which a crash may double. */
     private static final int TOKENS = 3;
+
+    /** A head has 53 bytes for each page of 256. The rest allows for growth since the last head was written. */
+    private static final int STATE_BYTES_PER_HEAD_BYTE = 8;
 
     /**
      * A stable checkpoint.
@@ -157,6 +161,7 @@ final class DiskBounds implements Check {
         DiskUse all = disk.use();
         DiskUse ring = disk.ringUse();
         expect(atMicros, replicaId, ring, allowedRing(disk));
+        checkRetired(atMicros, replicaId, disk);
         DiskUse use = new DiskUse(all.bytes() - ring.bytes(), all.files() - ring.files(), all.oldestMicros());
         int enough = here.settled.size() - SETTLED_NEEDED;
         long behind = 0;
@@ -191,6 +196,17 @@ final class DiskBounds implements Check {
                 logged + checkpoints * snapshot + disk.largestFile("first-") + 2L * disk.largestFile("intact-"),
                 (int) (2 * segments + 2 * checkpoints + PAGE_FILES + TOKENS),
                 behind);
+    }
+
+    /** The limit counts records. Each file also has a header. */
+    private void checkRetired(long atMicros, int replicaId, SimDisk disk) {
+        DiskUse use = new DiskUse(disk.retiredBytes(), disk.retiredCount(), 0);
+        long allowed = (long) STATE_BYTES_PER_HEAD_BYTE * disk.largestFile("snapshot-")
+                + (long) RetainedSegments.SPARE_SEGMENTS * RunContext.SEGMENT_BYTES
+                + (long) use.files() * disk.largestWrite("log-");
+        if (use.bytes() > allowed) {
+            add(atMicros, replicaId, use, "of " + allowed + " for lagging peers");
+        }
     }
 
     /** The current ring, and one for each divergence that has left a note.  */

@@ -180,6 +180,10 @@ public final class SimDisk implements Storage {
         return new TreeMap<>(Maps.transformValues(retired, Writes::bytes));
     }
 
+    public int retiredCount() {
+        return retired.size();
+    }
+
     /** The size of the retired files, which {@link #use} does not count. */
     public long retiredBytes() {
         return retired.values().stream().mapToLong(Writes::size).sum();

@@ -178,4 +178,20 @@ class DiskBoundsTest {
         sample();
         expectOnly("its disk keeps 27000 bytes in 1 files, of ");
     }
+
+    @Test
+    void retiredSegmentsBeyondTheirLimitAreFound() {
+        checkpoint();
+        for (int segment = 100; segment < 110; segment++) {
+            expectNothing();
+            for (int bytes = 0; bytes < RunContext.SEGMENT_BYTES; bytes += RECORD.size()) {
+                disk.append("log-" + segment, RECORD);
+            }
+            disk.retire("log-" + segment);
+            if (segment < 104 || segment == 109) {
+                sample();
+            }
+        }
+        expectOnly("for lagging peers");
+    }
 }
