@@ -53,7 +53,6 @@ final class InMemoryGroup {
             .withPendingEnvelopesMax(64)
             .withTimersMicros(500_000, 50_000, 200_000);
     private static final TransferSettings TRANSFER = new TransferSettings(64, 100_000, 2);
-    private static final int SEGMENT_BYTES = 1_000;
     private static final int TAG = Mount.FIRST_TAG;
     private static final ByteString LONG = ByteString.copyFromUtf8("long");
     private static final ByteString LONG_RESULT = ByteString.copyFrom(new byte[Limits.RESULT_BYTES_MAX]);
@@ -71,6 +70,9 @@ final class InMemoryGroup {
     long delayMicros;
     /** Constant data that the service keeps besides its counter. */
     String ballast = "";
+
+    /** The size of a log's segments, which also limits the batches that it retains for lagging peers. */
+    int segmentBytes = 1_000;
 
     private long nowMicros = 1;
     private long operations;
@@ -276,7 +278,7 @@ final class InMemoryGroup {
 
         LogSettings log() {
             ByteString owner = genesis.groupId().bytes().concat(ByteString.copyFromUtf8("" + number));
-            return new LogSettings(owner, 0x5eed_0000_0000L + starts, SEGMENT_BYTES);
+            return new LogSettings(owner, 0x5eed_0000_0000L + starts, segmentBytes);
         }
 
         /** The boot from the present disk. This changes the disk as a start does. */

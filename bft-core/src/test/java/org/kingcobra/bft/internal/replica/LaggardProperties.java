@@ -59,6 +59,7 @@ class LaggardProperties {
     void aLaggardNeedsOneStateAlthoughItsInstallOutlastsCheckpointsAndLeaders(@ForAll boolean isDurable) {
         InMemoryGroup group = new InMemoryGroup(4);
         group.ballast = "b".repeat(100_000);
+        group.segmentBytes = 1 << 16;
         for (int replicaId = 0; replicaId < 4; replicaId++) {
             group.replica(replicaId).start(isDurable ? Durability.DURABLE : Durability.MEMORY);
         }
