@@ -20,6 +20,7 @@ import java.security.cert.Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
+import java.util.function.Supplier;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.DERBMPString;
 import org.bouncycastle.asn1.DERNull;
@@ -35,6 +36,7 @@ import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.OutputEncryptor;
 import org.bouncycastle.operator.bc.BcEdECContentSignerBuilder;
@@ -44,6 +46,7 @@ import org.bouncycastle.pkcs.PKCS12SafeBagBuilder;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.bc.BcPKCS12MacCalculatorBuilder;
 import org.bouncycastle.pkcs.jcajce.JcePKCSPBEOutputEncryptorBuilder;
+import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
@@ -56,10 +59,11 @@ public final class KeyFiles {
     static final int FILE_BYTES_MAX = 64 << 10;
 
     /**
-     * Reads and writes the format, and is registered nowhere: the JDK's own key store takes its ciphers from whichever provider
-     * the application has put first, and then writes files that nobody else can read.
+     * Writes the format, and is registered nowhere: the JDK's own key store takes its ciphers from whichever provider the
+     * application has put first, and then writes files that nobody else can read. It is created on demand, because it
+     * loads hundreds of classes.
      */
-    private static final Provider FORMATS = new org.bouncycastle.jce.provider.BouncyCastleProvider();
+    private static final Supplier<Provider> FORMATS = Lazy.of(() -> new BouncyCastleProvider());
 
     private static final String ALIAS = "identity";
     private static final int ITERATIONS = 10_000;
@@ -101,7 +105,23 @@ public final class KeyFiles {
      * @throws KeyFileException if the file is missing or damaged, or the password is wrong
      */
     public static Identity read(Path file, char[] password) throws KeyFileException {
-        KeyStore store = load(file, password);
+        try {
+            return read(file, password, () -> KeyStore.getInstance("PKCS12", "SUN"));
+        } catch (KeyFileException e) {
+            if (password.length == 0) {
+                throw e; // Bouncy Castle derives no AES key from an empty password.
+            }
+            // The JDK also refuses sound files: under another provider order, or with a password that is not ASCII.
+            return read(file, password, () -> KeyStore.getInstance("PKCS12", FORMATS.get()));
+        }
+    }
+
+    private interface StoreFactory {
+        KeyStore create() throws GeneralSecurityException;
+    }
+
+    private static Identity read(Path file, char[] password, StoreFactory stores) throws KeyFileException {
+        KeyStore store = load(file, password, stores);
         try {
             String alias = onlyKey(file, store);
             Key key = store.getKey(alias, password);
@@ -127,7 +147,7 @@ public final class KeyFiles {
             OutputEncryptor encryptor = new JcePKCSPBEOutputEncryptorBuilder(NISTObjectIdentifiers.id_aes256_CBC)
                     .setPRF(new AlgorithmIdentifier(PKCSObjectIdentifiers.id_hmacWithSHA256, DERNull.INSTANCE))
                     .setIterationCount(ITERATIONS)
-                    .setProvider(FORMATS)
+                    .setProvider(FORMATS.get())
                     .build(password);
             PrivateKeyInfo key = PrivateKeyInfo.getInstance(JcaProvider.encodedPrivateKey(identity.seed()));
             PKCS12SafeBag keyBag = new PKCS12SafeBagBuilder(key, encryptor)
@@ -171,17 +191,14 @@ public final class KeyFiles {
     }
 
     @SuppressWarnings("IllegalCatch") // The parser throws unchecked exceptions of many kinds at a damaged file.
-    private static KeyStore load(Path file, char[] password) throws KeyFileException {
+    private static KeyStore load(Path file, char[] password, StoreFactory stores) throws KeyFileException {
         try {
             long size = Files.size(file);
             if (size > FILE_BYTES_MAX) {
                 throw new KeyFileException("the file " + file + " is too large for a key file: it has " + size
                         + " bytes, and the limit is " + FILE_BYTES_MAX + ". Check the path");
             }
-            // Bouncy Castle derives no AES key from an empty password.
-            KeyStore store = password.length == 0
-                    ? KeyStore.getInstance("PKCS12", "SUN")
-                    : KeyStore.getInstance("PKCS12", FORMATS);
+            KeyStore store = stores.create();
             store.load(new ByteArrayInputStream(Files.readAllBytes(file)), password);
             return store;
         } catch (IOException e) {

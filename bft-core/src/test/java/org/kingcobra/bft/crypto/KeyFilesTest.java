@@ -52,6 +52,14 @@ class KeyFilesTest {
     }
 
     @Test
+    void aPasswordNeedNotBeAscii() throws Exception {
+        Path file = directory.resolve("alice.p12");
+        char[] password = "Königskobra".toCharArray();
+        KeyFiles.write(file, ALICE, password);
+        assertEquals(ALICE.id(), KeyFiles.read(file, password).id());
+    }
+
+    @Test
     void onlyTheOwnerMayReadTheFile() throws Exception {
         Path file = directory.resolve("alice.p12");
         KeyFiles.write(file, ALICE, PASSWORD);
