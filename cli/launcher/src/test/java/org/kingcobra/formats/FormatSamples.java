@@ -107,7 +107,7 @@ final class FormatSamples {
                 new Message.StopData(data),
                 new Message.Sync(vote(1, SignedKind.SYNC, Message.Sync.digest(List.of(data))), List.of(data)),
                 new Message.Checkpoint(vote(SignedKind.CHECKPOINT)),
-                new Message.Status(1, 2, true, 3, 5, 4, 6),
+                new Message.Status(1, 2, true, 3, 5, 4, 6, 3, true),
                 new Message.Forward(ENVELOPE),
                 new Message.FetchBatch(2, BATCH.digest()),
                 new Message.FoundBatch(2, BATCH),
