@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: da96228f8b5e8bbe0bb4adc9d080fc61c4a26abdb4e1dd01806a5963e818c309
+group: 5c9bfd520e4b7a3742728fb2feaea499dc0c50eca5e53934be2a118fbf5ad279
 replicas:
-  0: localhost:22501
+  0: localhost:14501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 8d62d9f621302a9665c240498d3968537a43aae3ce2306d36880d104de203e9d
-  authority: 2ac04cd5421ad6d9d72cb944a81bec44ea62e685d1703361375a3a32ba0016dd
+  nonce: fa869f28d9ea88364ea8b480dd353b317a43aae3ce2306d36880d104de203e9d
+  authority: 2ec214fe05aff2185def47f858b68abf7f222e9ddd72c421754de1b741dcf0f3
   keys:
-    0: 4b3c1c991afbc4584e14f674bff17800010f8087cb3db3b041ff72ba9d40ed68
+    0: 21e2e767a4472d62d2c8dfe4ba58ca122762a55e1dfbed3e171573c041ce67e4
   parties: acme
   operators: acme
 rules:

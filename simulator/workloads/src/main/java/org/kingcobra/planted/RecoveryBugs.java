@@ -66,6 +66,18 @@ final class RecoveryBugs {
                                 "")));
     }
 
+    private static PlantedBug snapshotAtEachLeaderChange() {
+        return bug(
+                "snapshot-at-each-leader-change",
+                "a replica that is replaying its peers' logs fetches another state at each leader change",
+                new Edit(
+                        ORDER + "LeaderChange",
+                        "for (Certificate decision : body.executed()) {",
+                        "body.stable().filter(stable -> stable.sequence() > state.instances.executed())"
+                                + ".ifPresent(stable -> state.emit(new Effect.Behind(stable, state.instances.delivered())));"
+                                + " for (Certificate decision : body.executed()) {"));
+    }
+
     static List<PlantedBug> catchingUp() {
         return List.of(
                 bug(
@@ -75,15 +87,7 @@ final class RecoveryBugs {
                                 "org.kingcobra.bft.internal.log.WriteBarrier",
                                 "unwritten.add(() -> write(state));",
                                 "unwritten.add(() -> write(state) || true);")),
-                bug(
-                        "snapshot-at-each-leader-change",
-                        "a replica that is replaying its peers' logs fetches another state at each leader change",
-                        new Edit(
-                                ORDER + "LeaderChange",
-                                "for (Certificate decision : body.executed()) {",
-                                "body.stable().filter(stable -> stable.sequence() > state.instances.executed())"
-                                        + ".ifPresent(stable -> state.emit(new Effect.Behind(stable, state.instances.delivered())));"
-                                        + " for (Certificate decision : body.executed()) {")),
+                snapshotAtEachLeaderChange(),
                 bug(
                         "decision-of-a-peer-believed",
                         "a peer's decision is accepted without a check of its certificate",

@@ -61,7 +61,7 @@ class DrawsTest {
     @Test
     void expensiveEnvelopesCostNoLeaderItsTerm() {
         SimReport report =
-                run("7:heavy:1.3.2.1048576.4.1000000.500000.5000000:1.60.16.62500:0:within:none", event -> {});
+                run("8:heavy:1.3.2.1048576.4.1000000.500000.5000000:1.60.16.62500:0:within:none", event -> {});
 
         assertTrue(report.virtualMicros() > 1_500_000, "expected a seed with an expensive client");
     }
