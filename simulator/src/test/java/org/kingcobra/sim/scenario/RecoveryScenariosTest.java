@@ -86,7 +86,7 @@ class RecoveryScenariosTest {
     void aFalseStatusMisleadsNoNewcomer() {
         long behaviours = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster cluster = TestCluster.of(seed, 4)
+            TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 50))
                     .behaviours(seed % 3, Behaviour.STALE, Behaviour.REPLAYER, Behaviour.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
             cluster.run().settleAt(2_000_000).holds();

@@ -75,6 +75,7 @@ final class SimGroup {
     private final FaultBudget faulty =
             new FaultBudget(replicaId -> replicas.get(replicaId).durableMember());
     private BiConsumer<Integer, SimMessage> afterSending = (from, message) -> {};
+    private boolean hasSlowInstalls;
     private long highestExecuted;
     private long agreedMicros;
     private final Marks marks = new Marks();
@@ -543,5 +544,14 @@ final class SimGroup {
             }
         }
         return fresh;
+    }
+
+    /** From now on, some installs of a state take several leader timeouts. Such a replica is as absent as a paused one. */
+    void slowDownInstalls() {
+        hasSlowInstalls = true;
+    }
+
+    boolean hasSlowInstalls() {
+        return hasSlowInstalls;
     }
 }

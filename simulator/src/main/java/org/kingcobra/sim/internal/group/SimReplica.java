@@ -549,7 +549,7 @@ final class SimReplica {
             if (isAlive()) {
                 AtomicLong pages = new AtomicLong();
                 state.forEachStoredPage(page -> pages.incrementAndGet());
-                long slowMicros = installs.below(SLOW_INSTALLS) > 0
+                long slowMicros = !group.hasSlowInstalls() || installs.below(SLOW_INSTALLS) > 0
                         ? 0
                         : installs.below(Ints.saturatedCast(
                                 SLOW_INSTALLS * group.settings().leaderTimeoutMicros()));

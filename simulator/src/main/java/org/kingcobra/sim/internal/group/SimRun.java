@@ -49,7 +49,7 @@ public final class SimRun {
         ClientLoad load = scenario.load();
         Size size = new Size(load.clients(), load.operationsPerClient(), load.operationsPerEnvelope());
         ClientPace pace = ClientPace.of(load.thinkMicros(), scenario.settings()).withInstances(load.instances());
-        if (RandomStream.named(scenario.seed(), "timeouts").below(ONE_IN_SHORT_TIMEOUTS) == 0) {
+        if (hasShortTimeouts(scenario.seed())) {
             pace = pace.withShortTimeout();
         }
         this.scenario = scenario;
@@ -57,6 +57,7 @@ public final class SimRun {
                 scenario.seed(),
                 new SimGroup.Shape(
                         scenario.replicas(), workload.sized(size), pace, scenario.settings(), scenario.deployment()));
+        group.slowDownInstalls();
         FaultFreePeriod calm = FaultFreeRuns.period(scenario, workload, group.connections()::transitMicrosMax);
         this.checks = new RunChecks(group, calm);
         if (!scenario.deployment().geography().isNone()) {
@@ -65,6 +66,11 @@ public final class SimRun {
         }
         SlowDiskRuns.check(scenario, group).ifPresent(group::observe);
         this.injector = new FaultInjector(group, scenario.beyondBudget());
+    }
+
+    /** Whether the clients of a run with this seed have timeouts so short that they shed calls under load. */
+    public static boolean hasShortTimeouts(long seed) {
+        return RandomStream.named(seed, "timeouts").below(ONE_IN_SHORT_TIMEOUTS) == 0;
     }
 
     /** Runs the scenario to its end. Call it once. */
