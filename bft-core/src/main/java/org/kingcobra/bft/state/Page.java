@@ -120,7 +120,7 @@ public final class Page {
         return source == null ? ByteString.EMPTY : source.storedIndex();
     }
 
-    /** What produces the bytes; null if the page only holds them. A store recognizes its own pages by it. */
+    /** The source of the bytes; null if the page only holds them. A store recognizes its own pages by it. */
     public @Nullable Source source() {
         return source;
     }

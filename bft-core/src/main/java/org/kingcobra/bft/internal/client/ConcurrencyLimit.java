@@ -29,7 +29,7 @@ final class ConcurrencyLimit {
     private static final int GROWTH_WITHOUT_QUEUE = 16;
 
     /**
-     * What was known when some operations were sent.
+     * The state of the client when some operations were sent.
      *
      * @param ahead the operations that were in flight already
      * @param previousMicros the latency of the last answer

@@ -25,7 +25,7 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.TileException;
 
-/** What starts, installs and checkpoints read of a map in the page files, and how they meet damage. */
+/** The pages of a map that starts, installs and checkpoints read, and their handling of damage. */
 class LargeMapTest extends LogScene {
     private static final int ENTRIES = 1_000;
     private static final int MAP_BYTES = ENTRIES * 1_000;

@@ -23,7 +23,7 @@ public final class TestStorage implements Storage {
     private long freeBytes = Long.MAX_VALUE;
     private boolean failsHalfWay;
 
-    /** What reads of parts of files have returned so far. Only pages and their indexes are read in that way. */
+    /** The bytes that partial reads have returned so far. Only pages and their indexes are read in that way. */
     long pageBytesRead;
 
     @Override
