@@ -12,7 +12,11 @@ package org.kingcobra.bft.internal.client;
  * <ol>
  *   <li>An answer after the target sets the limit to that number, and to 1 at least.
  *   <li>An earlier answer raises the limit to that number, and to 4 n at most, because the next operations may cost more.
- *       If it is about as fast as the fastest one, that is n + 1 at least. Otherwise rounding would keep a distant client's small limit for ever.
+ *   <li>If it is about as fast as the fastest one, the client <i>probes</i> with n + 1 at least, because rounding would keep a small limit for
+ *       ever. If a late answer follows, the latency was the work of other clients, and the next probe waits for twelve timeouts.
+ *   <li>After two timeouts with a limit of 1, only the answers of that time count as the fastest. So the target follows a lasting rise
+ *       in latency, as with the minimum round-trip time of TCP BBR. This raises the target to half of the timeout at most, because
+ *       competing clients take each other's queues for distance, and would raise their targets in turn.
  *   <li>If n has grown and the latency has not, the latency is distance and not work. The limit then rises to 16 n.
  *   <li>After a timeout without any answer, or after a withdrawal, the limit is at most the initial one.
  * </ol>
@@ -27,6 +31,8 @@ final class ConcurrencyLimit {
     private static final int INITIAL_OPERATIONS_MIN = 4;
     private static final int GROWTH = 4;
     private static final int GROWTH_WITHOUT_QUEUE = 16;
+    private static final int DRAIN_TIMEOUTS = 2;
+    private static final int PROBE_BACKOFF_TIMEOUTS = 12;
 
     /**
      * The state of the client when some operations were sent.
@@ -51,6 +57,19 @@ final class ConcurrencyLimit {
     private long ceilingMicros;
     private long fastestMicros = Long.MAX_VALUE;
     private int fastestInFlight;
+
+    /** The part of the target latency that no queue causes. */
+    private long baseMicros;
+
+    /** Since when the limit has been 1, and the lowest latency since then. */
+    private long drainedSinceMicros;
+
+    private long drainedFastestMicros;
+
+    /** Whether a probe has raised the limit, which is still small, and when the next probe may begin. */
+    private boolean isProbing;
+
+    private long nextProbeMicros = Long.MIN_VALUE;
     private long lastMicros;
     private long expectedMicros;
     private long answeredMicros;
@@ -60,6 +79,7 @@ final class ConcurrencyLimit {
         this.initial = Math.max(INITIAL_OPERATIONS_MIN, timeoutMicros / INITIAL_MICROS_PER_OPERATION);
         this.limit = (double) initial;
         this.ceiling = limit;
+        this.baseMicros = timeoutMicros - timeoutMicros / 4;
     }
 
     /** How many further operations may be sent now. */
@@ -108,20 +128,43 @@ final class ConcurrencyLimit {
             fastestMicros = micros;
             fastestInFlight = inFlight;
         }
+        remeasureIfDrained(micros, nowMicros);
         answeredMicros = nowMicros;
         lastMicros = micros;
         expectedMicros = Math.min(micros, departure.previousMicros());
 
-        long baseMicros = Math.min(fastestMicros, timeoutMicros - timeoutMicros / 4);
+        baseMicros = Math.min(baseMicros, micros);
         long targetMicros = baseMicros + (timeoutMicros - baseMicros) / 4;
         double fitting = (double) inFlight * targetMicros / micros;
         if (micros > targetMicros) {
+            if (isProbing) {
+                nextProbeMicros = nowMicros + PROBE_BACKOFF_TIMEOUTS * timeoutMicros;
+                isProbing = false;
+            }
             limit = Math.max(1, Math.min(ceiling, fitting));
         } else if (showsNoQueue) {
             raise(Double.MAX_VALUE, (double) GROWTH_WITHOUT_QUEUE * inFlight, nowMicros);
         } else {
-            raise(isNearFastest ? Math.max(fitting, inFlight + 1) : fitting, (double) GROWTH * inFlight, nowMicros);
+            boolean probes = isNearFastest && nowMicros >= nextProbeMicros && inFlight + 1 > Math.max(limit, fitting);
+            raise(probes ? inFlight + 1 : fitting, (double) GROWTH * inFlight, nowMicros);
+            isProbing |= probes;
         }
+        isProbing &= limit <= (double) initial;
+    }
+
+    /** Single operations do not wait for each other, so their latency is the best that this client can get now. */
+    private void remeasureIfDrained(long micros, long nowMicros) {
+        drainedFastestMicros = Math.min(drainedFastestMicros, micros);
+        if (limit < 2) {
+            if (nowMicros - drainedSinceMicros <= DRAIN_TIMEOUTS * timeoutMicros) {
+                return;
+            }
+            fastestMicros = drainedFastestMicros;
+            fastestInFlight = 1;
+            baseMicros = Math.max(baseMicros, Math.min(fastestMicros, timeoutMicros / 3));
+        }
+        drainedSinceMicros = nowMicros;
+        drainedFastestMicros = micros;
     }
 
     private void raise(double fitting, double justified, long nowMicros) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -181,5 +182,56 @@ class ConcurrencyLimitTest {
                 answeredMicros.stream()
                         .filter(micros -> micros - roundTripMicros >= 70 * SECOND)
                         .count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1000, 0",
+        "1100, 200",
+        "1300, 0",
+        "1500, 0",
+        "2000, 0",
+        "2400, 0",
+        "1000, 500",
+        "1500, 500",
+        "2000, 500"
+    })
+    void anIdleGroupShedsNothingAfterALastingRiseInLatency(int roundTripMillis, int jitterMillis) {
+        Caller caller = new Caller(5 * SECOND);
+        Random random = new Random(1);
+        for (long micros = 0; micros < 150 * SECOND; micros += 10 * MILLI) {
+            caller.callAt(micros);
+        }
+        for (int second = 5; second < 150; second++) {
+            at(second * SECOND, () -> roundTripMicros = (roundTripMillis + random.nextInt(jitterMillis + 1)) * MILLI);
+        }
+        at(90 * SECOND, () -> shed = 0);
+
+        run();
+
+        assertEquals(0, shed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 175, 6", "64, 38, 10"})
+    void competingClientsKeepTheGroupUsefulInALongOverload(int clients, int costMillis, int load) {
+        costMicros = costMillis * MILLI;
+        List<Caller> callers = new ArrayList<>();
+        for (int i = 0; i < clients; i++) {
+            callers.add(new Caller(5 * SECOND));
+            callers.get(i).callAt(2 * i * costMicros);
+        }
+        Random random = new Random(1);
+        for (long micros = 15 * SECOND; micros < 360 * SECOND; micros += costMicros / load) {
+            callers.get(random.nextInt(clients)).callAt(micros);
+        }
+
+        run();
+
+        long thirdMicros = 120 * SECOND;
+        long inTime = answeredMicros.stream()
+                .filter(micros -> micros / thirdMicros == 2)
+                .count();
+        assertTrue(inTime >= 0.9 * thirdMicros / costMicros, () -> inTime + " of " + thirdMicros / costMicros);
     }
 }
