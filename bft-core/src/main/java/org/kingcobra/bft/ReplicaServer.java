@@ -31,7 +31,7 @@ public interface ReplicaServer extends AutoCloseable {
 
     /**
      * Blocks until the replica is voting, is connected to a quorum, and has caught up. During a rolling restart, wait
-     * for this before you stop the next replica.
+     * for this before you stop the next replica. A replica is not ready while it sees a {@link Split} of the group.
      *
      * @param timeout the maximum time to wait
      * @return {@code true} if the replica is ready; {@code false} if the timeout expired or the replica stopped

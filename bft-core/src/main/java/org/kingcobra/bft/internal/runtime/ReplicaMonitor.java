@@ -451,6 +451,27 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         isOutnumbered = outnumbered;
     }
 
+    /**
+     * Whether the group is split, or a voter has other results and no quorum is known to share this replica's. It does not wait
+     * for the next sample, because a restarted replica would seem ready until then. The caller must hold the node's lock.
+     */
+    public boolean mayBeSplit(List<Integer> voters) {
+        long differing =
+                voters.stream().map(this::progress).filter(this::differs).count();
+        long known = voters.stream()
+                .filter(voter ->
+                        voter == replicaId || !progress(voter).claimedHead.equals(ChainHead.NONE))
+                .count();
+        return health == Health.SPLIT || (differing > 0 && known - differing < new GroupSize(voters.size()).quorum());
+    }
+
+    /** A claim about a batch whose head this replica lacks leaves the last result. */
+    private boolean differs(VoterProgress voter) {
+        ChainHead claimed = voter.claimedHead;
+        ChainHead own = heads[Math.floorMod(claimed.sequence(), HEADS_KEPT)];
+        return own.sequence() == claimed.sequence() ? !own.equals(claimed) : voter.differs;
+    }
+
     /** Whether other states keep these voters from a quorum for one of this replica's checkpoints. The group then soon stands still. */
     private boolean compareStates(List<VoterProgress> voters, GroupSize size) {
         return trace.states().entrySet().stream()
@@ -467,13 +488,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     /** Whether more than f of these voters have another chain head at the same batch. */
     private boolean compareHeads(List<VoterProgress> voters, GroupSize size) {
-        for (VoterProgress voter : voters) {
-            ChainHead claimed = voter.claimedHead;
-            ChainHead own = heads[Math.floorMod(claimed.sequence(), HEADS_KEPT)];
-            if (own.sequence() == claimed.sequence()) {
-                voter.differs = !own.equals(claimed);
-            }
-        }
+        voters.forEach(voter -> voter.differs = differs(voter));
         long differing = voters.stream().filter(voter -> voter.differs).count();
         if (differing > differingPeers) {
             // Later batches would overwrite the heads before an operator asks.

@@ -295,6 +295,18 @@ class ReplicaMonitorTest {
     }
 
     @Test
+    void aDifferingVoterMayMeanASplitUntilAQuorumAgrees() {
+        Digest own = Digest.hasher().add(1).digest();
+        monitor.executed(5, own);
+        monitor.heard(1, new ReplicaMonitor.ChainHead(5, own));
+        assertFalse(monitor.mayBeSplit(VOTERS));
+        monitor.heard(2, new ReplicaMonitor.ChainHead(5, Digest.hasher().add(2).digest()));
+        assertTrue(monitor.mayBeSplit(VOTERS));
+        monitor.heard(7, new ReplicaMonitor.ChainHead(5, own));
+        assertFalse(monitor.mayBeSplit(VOTERS));
+    }
+
+    @Test
     void aReplicaIsSplitWhileOtherStatesKeepItsCheckpointFromAQuorum() {
         monitor.sent(checkpoint(0, 20));
         monitor.received(1, checkpoint(1, 10));

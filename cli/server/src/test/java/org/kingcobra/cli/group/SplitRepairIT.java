@@ -2,12 +2,14 @@ package org.kingcobra.cli.group;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -128,6 +130,9 @@ class SplitRepairIT {
             assertEquals(
                     ExitCode.OK,
                     run("backup --config ~/old/group.yaml --out ~/backup").status());
+            await().atMost(LoopbackGroup.WAIT)
+                    .until(() -> group.server(0).metrics().health() == ReplicaMetrics.Health.SPLIT);
+            assertFalse(group.server(0).awaitReady(Duration.ZERO));
         }
         String service = " --service " + Notes.class.getName();
         expect(
