@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.model.Limits;
@@ -32,6 +33,7 @@ import org.kingcobra.bft.state.StateSpace;
  *     records their hash, so they can never change
  * @param oldestVersion the oldest service version that this code supports; at least {@link #FIRST_VERSION}
  * @param newestVersion the newest service version that this code supports; see {@link #withVersions}
+ * @param identicalCodeIds the code that may start without a new version; see {@link #withIdenticalBehavior}
  */
 @API(status = API.Status.STABLE)
 public record Mount(
@@ -40,7 +42,8 @@ public record Mount(
         @API(status = API.Status.EXPERIMENTAL) Function<StateSpace, Service> factory,
         ByteString configuration,
         int oldestVersion,
-        int newestVersion) {
+        int newestVersion,
+        List<String> identicalCodeIds) {
     /** The lowest tag of a service. Lower tags are reserved for the library. */
     public static final int FIRST_TAG = 1;
 
@@ -59,6 +62,7 @@ public record Mount(
      * @param configuration the serialized settings from which a tool can recreate the service
      * @param oldestVersion the oldest service version that this code supports
      * @param newestVersion the newest service version that this code supports
+     * @param identicalCodeIds the code that may start without a new version
      * @throws IllegalArgumentException if the tag is reserved, the name does not match {@code [a-z][a-z0-9-]*}, or the
      *     version range is invalid
      */
@@ -73,6 +77,7 @@ public record Mount(
                 name,
                 oldestVersion,
                 newestVersion);
+        identicalCodeIds = List.copyOf(identicalCodeIds);
     }
 
     /**
@@ -88,7 +93,7 @@ public record Mount(
      */
     @API(status = API.Status.EXPERIMENTAL)
     public Mount(int tag, String name, Function<StateSpace, Service> factory, ByteString configuration) {
-        this(tag, name, factory, configuration, FIRST_VERSION, FIRST_VERSION);
+        this(tag, name, factory, configuration, FIRST_VERSION, FIRST_VERSION, List.of());
     }
 
     /**
@@ -118,7 +123,24 @@ public record Mount(
      * @throws IllegalArgumentException unless {@code 1 <= oldest <= newest}
      */
     public Mount withVersions(int oldest, int newest) {
-        return new Mount(tag, name, factory, configuration, oldest, newest);
+        return new Mount(tag, name, factory, configuration, oldest, newest, identicalCodeIds);
+    }
+
+    /**
+     * Declares that this release of the service behaves exactly like the previous one, although its code has changed.
+     * A replica that restarts alone otherwise refuses changed code without a new version, and reports the id of that code.
+     *
+     * <p>Use it after a refactoring or a change of compiler, and never for a bug fix. Replicas that return, store or read
+     * anything differently can split the group. An id is a hash of the code, so it covers no later change.
+     * See docs/how-to/upgrade.md.
+     *
+     * @param codeIds the ids from the replica's error message; ids of other code have no effect
+     * @return a copy that declares these ids too
+     */
+    public Mount withIdenticalBehavior(String... codeIds) {
+        List<String> all =
+                Stream.concat(identicalCodeIds.stream(), Stream.of(codeIds)).toList();
+        return new Mount(tag, name, factory, configuration, oldestVersion, newestVersion, all);
     }
 
     /**
@@ -129,7 +151,7 @@ public record Mount(
      * @return a copy with the new configuration
      */
     public Mount withConfiguration(ByteString recorded) {
-        return new Mount(tag, name, factory, recorded, oldestVersion, newestVersion);
+        return new Mount(tag, name, factory, recorded, oldestVersion, newestVersion, identicalCodeIds);
     }
 
     /**

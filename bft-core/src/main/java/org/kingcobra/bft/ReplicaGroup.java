@@ -190,8 +190,9 @@ public interface ReplicaGroup extends AutoCloseable {
      * @param replica the replica id, starting at 0
      * @param mounts the services of the new release
      * @throws IllegalArgumentException if a service fails the determinism check
-     * @throws GroupStartException if the release does not support an active service version, or produces different
-     *     answers when it replays the replica's log
+     * @throws GroupStartException if the release does not support an active service version, produces different
+     *     answers when it replays the replica's log, or has changed code without a new version or
+     *     {@link Mount#withIdenticalBehavior}
      */
     void restart(int replica, Mount... mounts);
 

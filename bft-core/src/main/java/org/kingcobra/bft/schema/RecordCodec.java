@@ -163,6 +163,11 @@ public final class RecordCodec<T> implements Codec<T> {
         return parts(shape, NEWEST);
     }
 
+    /** As {@link #parts()}, without the fields and cases of later versions. */
+    public List<Shape> parts(int version) {
+        return parts(shape, version);
+    }
+
     /** A shape and all shapes that a version has within it. */
     static List<Shape> parts(Shape shape, int version) {
         List<Shape> parts = new ArrayList<>(List.of(shape));

@@ -442,7 +442,8 @@ class ServiceIndexTest {
         harness = ServiceHarness.with(release((service, invoices) -> {
                     var index = service.since(2)
                             .index(invoices, "amount", Long.class, each -> {
-                                RefusedException.unless(each.amount() > 0 || service.version() == 3, Refusal.TAKEN);
+                                RefusedException.unless(
+                                        each.amount() > 0 || service.since(3).isActive(), Refusal.TAKEN);
                                 return each.amount();
                             })
                             .unique(Refusal.TAKEN);

@@ -3,6 +3,7 @@ package org.kingcobra.formats;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import jakarta.validation.constraints.Max;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -16,15 +17,22 @@ import java.util.Map;
 import javax.tools.ToolProvider;
 import org.kingcobra.bft.schema.Since;
 
-/** Compiles sources that a test has made, against the library alone. */
+/** Compiles sources that a test has made, against the library and the validation annotations. */
 public final class SourceCompiler {
     private SourceCompiler() {}
 
     /** Writes the sources, which are keyed by binary name, and their classes into a folder. Returns the folder. */
-    public static Path compile(Path folder, Map<String, String> sources) throws IOException {
+    public static Path compile(Path folder, Map<String, String> sources, String... options) throws IOException {
         List<String> arguments =
                 new ArrayList<>(List.of("-proc:none", "-nowarn", "-encoding", "UTF-8", "-d", folder.toString()));
-        arguments.addAll(List.of("-cp", locationOf(Since.class) + File.pathSeparator + locationOf(ByteString.class)));
+        arguments.addAll(List.of(
+                "-cp",
+                locationOf(Since.class)
+                        + File.pathSeparator
+                        + locationOf(ByteString.class)
+                        + File.pathSeparator
+                        + locationOf(Max.class)));
+        arguments.addAll(List.of(options));
         for (Map.Entry<String, String> source : sources.entrySet()) {
             Path file = folder.resolve(source.getKey().replace('.', '/') + ".java");
             Files.createDirectories(file.getParent());

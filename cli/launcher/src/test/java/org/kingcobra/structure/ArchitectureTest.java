@@ -119,7 +119,7 @@ class ArchitectureTest {
             observe: bft idempotency runtime schema
             metrics: bft idempotency observe schema typed
             embedded: bft client crypto determinism execution membership net replica runtime state wire
-            remote: backup bft client crypto determinism embedded envelope execution history idempotency log membership message net order replica runtime signer state wire
+            remote: backup bft client crypto determinism embedded envelope execution history idempotency log membership message net order replica runtime schema signer state wire
             bftsmart: bft client crypto embedded envelope execution membership replica runtime
             """;
 

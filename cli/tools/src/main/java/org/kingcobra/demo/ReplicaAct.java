@@ -10,6 +10,7 @@ import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.shop.Inventory;
@@ -32,7 +33,13 @@ final class ReplicaAct {
     /** The services with the shop, as it was written or as the attacker has changed it. */
     static Mount[] withShop(List<Mount> services, boolean isTampered) {
         List<Mount> all = new ArrayList<>(services);
-        all.add(isTampered ? Services.mount(SHOP, TamperedInventory::new) : Services.mount(SHOP, Inventory::new));
+        Mount shop = isTampered ? Services.mount(SHOP, TamperedInventory::new) : Services.mount(SHOP, Inventory::new);
+        // The check for changed code prevents accidents, and an attacker simply makes a false declaration.
+        all.add(
+                isTampered
+                        ? shop.withIdenticalBehavior(
+                                DeterminismCheck.codeOf(shop).id())
+                        : shop);
         return all.toArray(Mount[]::new);
     }
 

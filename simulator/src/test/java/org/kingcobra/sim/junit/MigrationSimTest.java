@@ -62,7 +62,7 @@ class MigrationSimTest {
                 .service(BillsInCents::new)
                 .upgradingFrom(Bills::new)
                 .always(service -> {
-                    long amount = service.old.service.version() == 1 ? 7 : 700;
+                    long amount = service.old.service.since(2).isActive() ? 700 : 7;
                     assertTrue(service.old.bills.values().allMatch(money -> money.amount() == amount));
                     if (service.byAmount.isReady()) {
                         assertEquals(

@@ -30,6 +30,10 @@ final class ClassFiles {
     /** The first two names of a package, or three under a host of many projects. */
     private static final Pattern PROJECT = Pattern.compile("((io|com)/git(hub|lab)/[^/]+/|([^/]+/){0,2})");
 
+    /** The packages of the standard services, with dots or slashes. */
+    static final Pattern STANDARD_SERVICE =
+            Pattern.compile("org[./]kingcobra[./](bft[./](idempotency|time)|mac|request|court|fusion)[./]");
+
     private static final int MAJOR_VERSION_OFFSET = 6;
 
     private final Set<ClassLoader> loaders = new LinkedHashSet<>();
@@ -39,6 +43,28 @@ final class ClassFiles {
     private final Set<String> projects = new HashSet<>();
     private final Map<String, Boolean> own = new HashMap<>();
     private final Set<String> unchecked = new LinkedHashSet<>();
+    private final Set<String> serviceJars = new HashSet<>();
+    private final Scope scope;
+
+    /** The code that is followed. */
+    enum Scope {
+        /** For the determinism check: the application and its libraries, without exempted or uncertain code. */
+        CHECKED,
+        /** For {@link CodeHashes}: all code of the application that may run, and no library. */
+        APPLICATION
+    }
+
+    ClassFiles(Scope scope) {
+        this.scope = scope;
+    }
+
+    Scope scope() {
+        return scope;
+    }
+
+    boolean skips(MethodCode code) {
+        return scope == Scope.CHECKED && code.isExempt();
+    }
 
     /** Adds the loader of a class, and returns the name of the class. */
     String register(Class<?> type) {
@@ -61,8 +87,11 @@ final class ClassFiles {
     /** Counts the packages around a class of the service as the user's own. */
     void addProjectOf(String name) {
         Matcher project = PROJECT.matcher(name);
-        if (!KNOWN.matcher(name).matches() && project.lookingAt() && project.end() > 0) {
-            projects.add(project.group());
+        if (!KNOWN.matcher(name).matches()) {
+            locationsOf(name).forEach(serviceJars::add);
+            if (project.lookingAt() && project.end() > 0) {
+                projects.add(project.group());
+            }
         }
     }
 
@@ -74,9 +103,19 @@ final class ClassFiles {
     }
 
     private boolean liesInFolder(String name) {
+        return locationsOf(name).anyMatch(location -> location.startsWith("file:"));
+    }
+
+    /** The URLs of the jars or folders that hold a class. */
+    private Stream<String> locationsOf(String name) {
         return loaders.stream()
-                .map(loader -> loader.getResource(name + ".class"))
-                .anyMatch(url -> url != null && url.getProtocol().equals("file"));
+                .flatMap(loader -> Stream.ofNullable(loader.getResource(name + ".class")))
+                .map(url -> url.toString().replace(name + ".class", ""));
+    }
+
+    private boolean isOfApplication(String name) {
+        return !STANDARD_SERVICE.matcher(name).lookingAt()
+                && (isOwn(name) || locationsOf(name).anyMatch(serviceJars::contains));
     }
 
     boolean isEnum(String name) {
@@ -123,6 +162,7 @@ final class ClassFiles {
         ByteBuffer.wrap(bytes).putShort(MAJOR_VERSION_OFFSET, (short) Opcodes.V17);
         ClassReader reader = new ClassReader(bytes);
         boolean isKnown = KNOWN.matcher(name).matches()
+                || (scope == Scope.APPLICATION && !isOfApplication(name))
                 || reader.getSuperName().startsWith("com/google/protobuf/")
                 || ClassLoader.getPlatformClassLoader().getResource(name + ".class") != null;
         ClassNode type = new ClassNode();

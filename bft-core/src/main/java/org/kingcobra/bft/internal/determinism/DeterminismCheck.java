@@ -1,48 +1,58 @@
 package org.kingcobra.bft.internal.determinism;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.MapMaker;
 import java.lang.StackWalker.StackFrame;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.determinism.ClassFiles.Scope;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.IntInsnNode;
 import org.objectweb.asm.tree.LabelNode;
+import org.objectweb.asm.tree.MethodInsnNode;
 
-/** Checks one service. docs/reference/determinism.md says what the check sees. */
+/** Checks one service, and hashes its code. docs/reference/determinism.md says what the check sees. */
 public final class DeterminismCheck {
+    /** The {@link CodeHashes} of the factories that have passed, by identity. */
+    private static final Map<Object, SortedMap<String, Long>> PASSED =
+            new MapMaker().weakKeys().makeMap();
 
-    /** The build checks the standard services, so a start need not. */
-    private static final Pattern STANDARD_SERVICE =
-            Pattern.compile("org[.]kingcobra[.](bft[.](idempotency|time)|mac|request|court|fusion)[.]");
-
-    /** The factories that have passed, by identity. */
-    private static final Set<Object> PASSED =
-            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+    private static final String SINCE = "org/kingcobra/bft/service/Definition.since(";
 
     private static final Pattern HOST_FAILURE =
             Pattern.compile("java/lang/(Throwable|(|Linkage|NoClassDefFound|VirtualMachine|OutOfMemory)Error)");
     private static final Pattern PASSING_ON = Pattern.compile(".*((Exception|Error).<init>|addSuppressed)");
 
-    private final ClassFiles files = new ClassFiles();
-    private final ReachedCode reached = new ReachedCode(files);
+    private final ClassFiles files;
+    private final ReachedCode reached;
     private final Map<String, Optional<Hazard>> hazards = new HashMap<>();
-    private final HeldObjects held = new HeldObjects(files, reached);
-    private final ObjectMethodCalls objectMethods = new ObjectMethodCalls(files, reached);
-    private final DeterminismReport report = new DeterminismReport(files, reached);
+    private final HeldObjects held;
+    private final ObjectMethodCalls objectMethods;
+    private final DeterminismReport report;
     private final List<CodeSite> tables = new ArrayList<>();
 
-    private DeterminismCheck() {}
+    private DeterminismCheck(Scope scope) {
+        files = new ClassFiles(scope);
+        reached = new ReachedCode(files);
+        held = new HeldObjects(files, reached);
+        objectMethods = new ObjectMethodCalls(files, reached);
+        report = new DeterminismReport(files, reached);
+    }
 
     /**
      * Makes an instance of a service, and checks the code that it reaches. It logs a warning about code that it cannot read.
@@ -50,53 +60,98 @@ public final class DeterminismCheck {
      * @throws IllegalArgumentException with the place and the replacement of each unsafe call
      */
     public static void run(Mount mount) {
-        run(mount, instanceOf(mount));
+        PASSED.put(mount.factory(), checkAndHash(mount, instanceOf(mount)));
     }
 
-    private static void run(Mount mount, Object service) {
-        DeterminismCheck check = new DeterminismCheck();
-        check.reach(service);
+    /** The hashes need their own walk, because they must not depend on the version of any library. */
+    private static SortedMap<String, Long> checkAndHash(Mount mount, Object service) {
+        DeterminismCheck check = new DeterminismCheck(Scope.CHECKED);
+        List<StackFrame> declaring = new ArrayList<>();
+        if (service instanceof Dispatcher typed) {
+            typed.defineAgain(() -> declaring.addAll(framesOfFactory(service.getClass())));
+        }
+        check.reach(service, declaring);
         check.reached.sites().forEach(check::judge);
         check.judgeTables();
         check.report.publish(mount.name());
-        PASSED.add(mount.factory());
+        Map<String, String> constraints = new HashMap<>();
+        if (service instanceof Dispatcher typed) {
+            check.reached.sites().forEach(site -> judgeBranch(site, typed.newestVersion()));
+            typed.constraints().forEach(each -> constraints.putAll(each.textByClass()));
+        }
+        constraints
+                .keySet()
+                .removeIf(name -> ClassFiles.STANDARD_SERVICE.matcher(name).lookingAt());
+        DeterminismCheck walk = new DeterminismCheck(Scope.APPLICATION);
+        walk.reach(service, declaring);
+        return new CodeHashes(walk.files, walk.reached).byClass(constraints);
     }
 
     /** As {@link #run(Mount)} for each service of a replica, except the standard ones and those that have passed. */
     public static void beforeStart(List<Mount> mounts) {
-        for (Mount mount : mounts) {
-            if (!PASSED.contains(mount.factory()) && !isStandard(mount.factory())) {
-                Object service = instanceOf(mount);
-                if (!(service instanceof Dispatcher typed && isStandard(typed.factory()))) {
-                    run(mount, service);
-                }
-            }
-        }
+        mounts.forEach(DeterminismCheck::codeOf);
     }
 
+    /** Checks a service as {@link #beforeStart} does, and returns its code. A standard service has no application code. */
+    public static ServiceCode codeOf(Mount mount) {
+        if (!PASSED.containsKey(mount.factory()) && !isStandard(mount.factory())) {
+            Object service = instanceOf(mount);
+            boolean isStandard = service instanceof Dispatcher typed && isStandard(typed.factory());
+            PASSED.put(mount.factory(), isStandard ? ImmutableSortedMap.of() : checkAndHash(mount, service));
+        }
+        return new ServiceCode(
+                mount.name(), mount.newestVersion(), PASSED.getOrDefault(mount.factory(), ImmutableSortedMap.of()));
+    }
+
+    /** The build checks the standard services, so a start need not. */
     private static boolean isStandard(Object factory) {
-        return STANDARD_SERVICE.matcher(factory.getClass().getName()).lookingAt();
+        return ClassFiles.STANDARD_SERVICE.matcher(factory.getClass().getName()).lookingAt();
+    }
+
+    /** Throws an {@link IllegalArgumentException} if a branch names a version after the newest declared one. */
+    public static void requireDeclared(int version, int newestVersion) {
+        checkArgument(
+                version <= newestVersion,
+                "a handler names version %s, which the service does not declare: call service.since(%s) in its constructor",
+                version,
+                version);
+    }
+
+    /** Finds {@code since(3).isActive()} before the start. Otherwise that handler would fail only at the upgraded replicas. */
+    private static void judgeBranch(CodeSite site, int newestVersion) {
+        if (site.instruction().getNext() instanceof MethodInsnNode next
+                && next.name.equals("isActive")
+                && site.signature().startsWith(SINCE)) {
+            AbstractInsnNode version = site.instruction().getPrevious();
+            if (version instanceof IntInsnNode number) {
+                requireDeclared(number.operand, newestVersion);
+            } else if (version.getOpcode() <= Opcodes.ICONST_5) {
+                requireDeclared(version.getOpcode() - Opcodes.ICONST_0, newestVersion);
+            }
+        }
     }
 
     private static Object instanceOf(Mount mount) {
         return mount.factory().apply(new StateSpace(mount.name(), new Journal()));
     }
 
-    private void reach(Object service) {
+    private void reach(Object service, List<StackFrame> declaring) {
         Object implementation = service instanceof ServiceAdapter adapter ? adapter.implementation() : service;
         String name = files.register(implementation.getClass());
-        files.addProjectOf(name);
-        List<StackFrame> declaring = new ArrayList<>();
+        files.addProjectOf(HeldObjects.isLambda(implementation) ? HeldObjects.hostOf(implementation.getClass()) : name);
+        declaring.stream()
+                .map(StackFrame::getDeclaringClass)
+                .distinct()
+                .map(files::register)
+                .forEach(files::addProjectOf);
         if (service instanceof Dispatcher typed) {
-            typed.defineAgain(() -> declaring.addAll(framesOfFactory(service.getClass())));
             HeldObjects.capturedBy(typed.factory())
-                    .filter(HeldObjects::isLambda)
+                    .filter(value -> HeldObjects.isLambda(value) || files.scope() == Scope.APPLICATION)
                     .forEach(held::add);
         }
         for (StackFrame frame : declaring) {
             String owner = files.register(frame.getDeclaringClass());
             if (files.isFollowed(owner)) {
-                files.addProjectOf(owner);
                 reached.addMethods(owner, frame.getMethodName() + frame.getDescriptor(), null);
             }
         }

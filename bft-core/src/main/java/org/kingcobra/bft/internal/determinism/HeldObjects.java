@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.determinism.ClassFiles.Scope;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
@@ -140,6 +141,10 @@ final class HeldObjects {
                         fieldsWithTables.add(next.name());
                     }
                     add(value);
+                    if (files.scope()
+                            == Scope.APPLICATION) { // The field's initializer may have run outside the service.
+                        reached.addMethods(Type.getInternalName(next.holder().getClass()), "<init>", null);
+                    }
                     hasGrown = true;
                 }
             }
@@ -151,7 +156,7 @@ final class HeldObjects {
         }
     }
 
-    private static String hostOf(Class<?> lambda) {
+    static String hostOf(Class<?> lambda) {
         String name = Type.getInternalName(lambda);
         return name.substring(0, name.indexOf(LAMBDA));
     }
@@ -169,6 +174,12 @@ final class HeldObjects {
                     candidates.add(new Candidate(new MethodCode(host, method), made));
                 }
             }
+        }
+        if (files.scope() == Scope.APPLICATION) {
+            candidates.stream()
+                    .filter(each -> !reached.reaches(each.lambda()))
+                    .forEach(each -> reached.addLambda(each.maker(), each.lambda()));
+            return;
         }
         if (candidates.stream()
                 .anyMatch(each -> reached.reaches(each.lambda()) || each.maker().isExempt())) {

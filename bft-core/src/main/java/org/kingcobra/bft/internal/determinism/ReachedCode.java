@@ -176,7 +176,7 @@ final class ReachedCode {
     }
 
     private Optional<ValueFlow> analyze(MethodCode code) {
-        if (!files.isFollowed(code.owner().name) || code.isExempt()) {
+        if (!files.isFollowed(code.owner().name) || files.skips(code)) {
             return Optional.empty();
         }
         String name = code.owner().name.replace('/', '.') + "." + code.method().name;

@@ -25,6 +25,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.determinism.ReleaseHistory;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.net.NetworkDriver;
@@ -60,15 +61,23 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
     private final int envelopeBytesMax;
     private final Durability durability;
 
+    /** All replicas start together with these, so the releases of earlier processes do not matter. */
+    private final List<Mount> firstMounts;
+
+    /** The histories of the replicas that have restarted with other mounts. Only {@link #launch} accesses them. */
+    private final Map<Integer, ReleaseHistory> releases = new TreeMap<>();
+
     private EmbeddedGroup(
             Genesis genesis,
             DirectLinks direct,
             Links links,
             Function<Self, RunningReplica> factory,
-            GroupOptions options) {
+            GroupOptions options,
+            List<Mount> mounts) {
         super(genesis, () -> direct.chain, direct.replicas, options);
         this.links = links;
         this.factory = factory;
+        this.firstMounts = mounts;
         this.envelopeBytesMax = options.settings().envelopeBytesMax();
         this.durability = options.folder().map(GroupOptions.Folder::durability).orElse(Durability.MEMORY);
     }
@@ -93,7 +102,7 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
         boolean isStarted = false;
         try {
             RunningReplica.startAll(replicas);
-            EmbeddedGroup group = new EmbeddedGroup(genesis, direct, links, factory, options);
+            EmbeddedGroup group = new EmbeddedGroup(genesis, direct, links, factory, options, mounts);
             group.open();
             isStarted = true;
             return group;
@@ -135,7 +144,12 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
     @Override
     public void restart(int replica, Mount... mounts) {
         DeterminismCheck.beforeStart(List.of(mounts));
-        launchAndLink(replica, () -> replicas().get(replica).restart(Optional.of(List.of(mounts))));
+        launchAndLink(replica, () -> {
+            ReleaseHistory next = releases.getOrDefault(replica, ReleaseHistory.EMPTY.afterStart(replica, firstMounts))
+                    .afterStart(replica, List.of(mounts));
+            replicas().get(replica).restart(Optional.of(List.of(mounts)));
+            releases.put(replica, next);
+        });
     }
 
     @Override
@@ -174,6 +188,7 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
                 replicas.size(),
                 replicaId);
         RunningReplica newcomer = factory.apply(self);
+        releases.remove(replicaId);
         connect(newcomer);
         if (replicaId < replicas.size()) {
             RunningReplica old = replicas.get(replicaId);

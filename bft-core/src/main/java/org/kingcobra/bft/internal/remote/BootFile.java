@@ -78,9 +78,25 @@ final class BootFile implements AutoCloseable {
     }
 
     private Optional<BootRecord> read() throws IOException {
+        Optional<ByteString> body = readChecked(file);
+        return body.isPresent() ? Optional.of(BootRecord.parseFrom(body.get())) : Optional.empty();
+    }
+
+    /** Another file under the same lock. */
+    Path sibling(String name) {
+        return file.resolveSibling(name);
+    }
+
+    /** Replaces a file with a body and its digest. */
+    static void writeChecked(Path file, ByteString body) throws IOException {
+        GroupFolder.replace(file, body.concat(Digest.of(body).bytes()));
+    }
+
+    /** The body of a file; empty if the file is missing or damaged. */
+    static Optional<ByteString> readChecked(Path file) throws IOException {
         ByteString bytes = Files.exists(file) ? ByteString.copyFrom(Files.readAllBytes(file)) : ByteString.EMPTY;
         ByteString body = bytes.substring(0, Math.max(0, bytes.size() - Digest.BYTES));
-        return bytes.endsWith(Digest.of(body).bytes()) ? Optional.of(BootRecord.parseFrom(body)) : Optional.empty();
+        return bytes.endsWith(Digest.of(body).bytes()) ? Optional.of(body) : Optional.empty();
     }
 
     private List<LogOwner> logOwners() throws IOException {
@@ -112,8 +128,7 @@ final class BootFile implements AutoCloseable {
 
     /** Returns when the record is on disk. */
     void store(BootRecord changed) throws IOException {
-        ByteString body = changed.toByteString();
-        GroupFolder.replace(file, body.concat(Digest.of(body).bytes()));
+        writeChecked(file, changed.toByteString());
         record = changed;
     }
 

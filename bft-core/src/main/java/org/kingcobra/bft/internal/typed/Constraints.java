@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.typed;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Comparator;
@@ -104,6 +105,27 @@ public final class Constraints {
     /** The newest version that a constraint names, or 1. */
     public int newestVersion() {
         return newestVersion;
+    }
+
+    /** The rules of each record that has any, by the name of its class. The text changes only if a rule does. */
+    public Map<String, String> textByClass() {
+        Map<String, String> texts = new LinkedHashMap<>();
+        for (Class<?> type : records.keySet()) {
+            List<Rules> fields = ConstraintReader.of(type);
+            if (fields.stream().flatMap(Rules::all).findAny().isPresent()) {
+                texts.put(
+                        type.getName(),
+                        fields.stream().map(Constraints::textOf).toList().toString());
+            }
+        }
+        return texts;
+    }
+
+    private static String textOf(Rules rules) {
+        return rules.own().stream()
+                        .map(each -> each.text() + " since " + each.since())
+                        .toList()
+                + Maps.transformValues(rules.arguments(), Constraints::textOf).toString();
     }
 
     /** Throws a {@link RefusedException} that names the first invalid field and its constraint. */

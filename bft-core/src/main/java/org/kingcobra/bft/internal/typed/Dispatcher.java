@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.typed;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -27,6 +28,12 @@ public interface Dispatcher extends RequestTarget, ServiceAdapter {
     static boolean isSetting(String name) {
         return name.startsWith("setting ") || name.startsWith("first contents of ");
     }
+
+    /** The newest version that the constructor has declared. */
+    int newestVersion();
+
+    /** The validation rules of its requests, in all versions. */
+    List<Constraints> constraints();
 
     /** The function that has defined this service. */
     Object factory();

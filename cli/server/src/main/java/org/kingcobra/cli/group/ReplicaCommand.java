@@ -120,6 +120,14 @@ public final class ReplicaCommand implements Callable<Integer> {
     private ServiceOptions services;
 
     @Option(
+            names = "--identical-behavior",
+            paramLabel = "ID",
+            description = "declare that the changed service code with this id behaves exactly like the previous"
+                    + " release, so that it starts without a new version; the refused start prints the id. Repeat"
+                    + " the option for several services")
+    private String[] identicalCodeIds = {};
+
+    @Option(
             names = "--durability",
             paramLabel = "MODE",
             description =
@@ -162,7 +170,9 @@ public final class ReplicaCommand implements Callable<Integer> {
         GroupConfig config = group.load();
         id = GroupFileOptions.checked(() -> namedId.orElseGet(() -> idOfKey(config)));
         ReplicaOptions options = GroupFileOptions.checked(() -> options(config));
-        List<Mount> mounts = services.checkedMounts(config.services(), Optional.of(config.genesis()));
+        List<Mount> mounts = services.checkedMounts(config.services(), Optional.of(config.genesis())).stream()
+                .map(mount -> mount.withIdenticalBehavior(identicalCodeIds))
+                .toList();
         Optional<Address> watched = GroupFileOptions.checked(() -> monitor.map(Address::parse));
         try (MonitorServer http = watched.isPresent()
                 ? new MonitorServer(new InetSocketAddress(

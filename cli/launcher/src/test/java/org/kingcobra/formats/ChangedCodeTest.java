@@ -1,0 +1,136 @@
+package org.kingcobra.formats;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Maps;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.determinism.ReleaseHistory;
+
+/** Which edits of an application count as changed service code. */
+@Tag("full")
+class ChangedCodeTest {
+    private static final String ID = "d18bf0c96169144f";
+
+    private static final Map<String, String> SOURCES = Map.of(
+            "bank.App",
+            """
+            package bank;
+            import org.kingcobra.bft.*;
+            import org.kingcobra.bft.service.*;
+            public class App implements java.util.function.Supplier<Mount> {
+                /* controller */
+                public Mount get() {
+                    Policy policy = new Flat();
+                    return Services.mount(service -> new Fees(service, policy, 11));
+                }
+            }
+            interface Policy { long fee(); }
+            class Flat implements Policy { long fee = 12; public long fee() { return fee + 13; } }
+            record Pay(@jakarta.validation.constraints.Max(value = 14, message = "high") long amount) implements Command<Long> {
+                Pay { if (amount < 15) throw new IllegalArgumentException(); }
+            }
+            class Fees {
+                /* unused */
+                static final java.util.List<Integer> STEPS = java.util.List.of(16);
+                Fees(Definition service, Policy policy, int base) {
+                    service.command(Pay.class, (pay, call) -> base + policy.fee() + STEPS.get(0) + exempt() + 17
+                            + pricing.Rules.CONSTANT + pricing.Rules.tax(pay.amount()) + library.Maths.round());
+                }
+                @DeterminismExemption("reviewed") static long exempt() { return 18; }
+            }
+            """,
+            "pricing.Rules",
+            """
+            package pricing;
+            public class Rules {
+                public static final long CONSTANT = 19;
+                public static long tax(long a) { if (a > 20) { a++; } a--; return (long) (a * 0.5); }
+            }
+            """,
+            "library.Maths",
+            "package library; public class Maths { public static long round() { return 21; } }");
+
+    @TempDir
+    Path folder;
+
+    private Mount release(String old, String edited, String debug) throws IOException, ReflectiveOperationException {
+        assertTrue(SOURCES.toString().contains(old));
+        Path classes = SourceCompiler.compile(
+                Files.createTempDirectory(folder, "release"),
+                Maps.transformValues(SOURCES, source -> source.replace(old, edited)),
+                debug);
+        URL[] jars = {jar(classes, "bank", "pricing"), jar(classes, "library", "library")};
+        try (URLClassLoader loader = new URLClassLoader(jars, getClass().getClassLoader())) {
+            Mount mount = (Mount)
+                    ((Supplier<?>) loader.loadClass("bank.App").getConstructor().newInstance()).get();
+            DeterminismCheck.run(mount);
+            return mount;
+        }
+    }
+
+    private static URL jar(Path classes, String first, String second) throws IOException {
+        Path jar = classes.resolve(first + ".jar");
+        String[] words = {"cf", jar.toString(), "-C", classes.toString(), first, "-C", classes.toString(), second};
+        assertEquals(0, ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, words));
+        return jar.toUri().toURL();
+    }
+
+    @Test
+    void anEditOfReachedCodeIsRefusedWithItsClass() throws Exception {
+        ReleaseHistory history = ReleaseHistory.EMPTY.afterStart(0, List.of(release("", "", "-g")));
+        for (List<String> edit : List.of(
+                List.of("11", "99", "bank.App"),
+                List.of("12", "99", "bank.Flat"),
+                List.of("13", "99", "bank.Flat"),
+                List.of("14", "99", "bank.Pay"),
+                List.of("< 15", "<= 15", "bank.Pay"),
+                List.of("16", "99", "bank.Fees"),
+                List.of("17", "99", "bank.Fees"),
+                List.of("18", "99", "bank.Fees"),
+                List.of("19", "99", "bank.Fees"),
+                List.of("0.5", "0.6", "pricing.Rules"),
+                List.of("} a--;", "a--; }", "pricing.Rules"))) {
+            Mount edited = release(edit.get(0), edit.get(1), "-g");
+            String message = assertThrows(
+                            GroupStartException.class, () -> history.afterStart(0, List.of(edited)), edit::toString)
+                    .toString();
+            assertTrue(message.contains("changed in " + edit.get(2) + ", but"), message);
+            assertNotEquals(ID, DeterminismCheck.codeOf(edited).id());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''               | ''                                                                     | -g:none
+            policy           | renamed                                                                | -g
+            high             | too high                                                               | -g
+            21               | 99                                                                     | -g
+            /* controller */ | static long t = System.nanoTime(); Runnable web() { return () -> {}; } | -parameters
+            /* unused */     | static Runnable main = () -> System.exit(1);                           | -g
+            """)
+    void otherEditsKeepTheIdThatReplicasHaveStored(String old, String edited, String debug) throws Exception {
+        assertEquals(
+                ID,
+                DeterminismCheck.codeOf(release(old, edited, debug)).id(),
+                "if all rows have a new id, raise ServiceCode.ALGORITHM");
+    }
+}
