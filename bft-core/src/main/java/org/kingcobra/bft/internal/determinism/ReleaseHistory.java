@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.determinism;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +44,7 @@ public record ReleaseHistory(List<ServiceCode> releases) {
                     && !sameVersion.contains(code)
                     && !mount.identicalCodeIds().contains(code.id())) {
                 int newest = earlier.stream().mapToInt(ServiceCode::version).reduce(0, Math::max);
-                refusals.add(refusal(Iterables.getLast(sameVersion), code, newest + 1));
+                refusals.add(refusal(sameVersion.get(sameVersion.size() - 1), code, newest + 1));
             }
             if (!next.remove(code) && earlier.size() >= RELEASES_PER_SERVICE_MAX) {
                 next.remove(earlier.get(0));
