@@ -51,7 +51,8 @@ class ArchiveIT {
                     + "|bftsmart|org/(jgrapht|ojalgo|openjdk|apache/parquet))/.*|.*\\.java");
 
     /** The modules that docs/how-to/deploy.md names. They leave out the compiler and the other tools of a JDK. */
-    private static final String JRE_MODULES = "java.se,jdk.crypto.ec,jdk.management,jdk.net,jdk.unsupported";
+    private static final String JRE_MODULES =
+            "java.se,jdk.crypto.ec,jdk.localedata,jdk.management,jdk.net,jdk.unsupported";
 
     private final Path folder;
 

@@ -116,6 +116,9 @@ class DeterminismCheckTest {
             Thread.start | f() | class A extends Thread {} int f() { new A().start(); return 0; }
             parallelStream | List.of(1).parallelStream().findAny() |
             Files.exists | java.nio.file.Files.exists(java.nio.file.Path.of("a")) |
+            Locale.GERMANY selects locale data | String.format(L, "%,d", 1500) | static final Locale L = Locale.GERMANY;
+            selects locale data | String.format(Locale.forLanguageTag("de"), "%,d", 1500) |
+            selects locale data | String.format(new Locale.Builder().setLanguage("de").build(), "%,d", 1500) |
             assert runs | f(1) | int f(int n) { assert n > 0; return n; }
             Enum.hashCode | E.A.hashCode() | enum E { A }
             use StrictMath | (long) Math.tanh(1) |
@@ -133,7 +136,7 @@ class DeterminismCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             call.now().atZone(ZoneId.of("UTC")).format(java.time.format.DateTimeFormatter.ofPattern("yyyy-MM-dd")) |
-            String.format(Locale.ROOT, "%d", 1) + "%s".formatted(note) + new Random(note.n()).nextInt() |
+            String.format(Locale.ROOT, "%d", 1) + "A".toLowerCase(Locale.US).toUpperCase(Locale.ENGLISH) + "%s".formatted(note) + new Random(note.n()).nextInt() |
             LocalDate.now(Clock.fixed(call.now(), ZoneOffset.UTC)) |
             A | static Object A = 1, B = Instant.now(); public static void main(String[] a) { Set.of(B, new Date()); }
             A.class | record A(UUID id) { A() { this(UUID.randomUUID()); } }

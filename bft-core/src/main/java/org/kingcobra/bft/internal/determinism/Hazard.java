@@ -122,6 +122,12 @@ enum Hazard {
             java/util/TimeZone.getTimeZone[(]Ljava/lang/String;
             org/kingcobra/bft/service/ServiceZone.rulesOf
             """),
+    LOCALE_DATA(
+            "selects locale data, which differs between Java runtimes: use Locale.ROOT, and localize in the client",
+            """
+            java/util/Locale([$]Builder)?[.](?!(ROOT|US|ENGLISH)$|(equals|hashCode|toString|getLanguage|getCountry)[(])
+            java/.*[.]getAvailableLocales
+            """),
     TABLES("uses tables that change with the Java version: use ASCII rules of your own", """
             java/lang/Character[.](isLetter|isAlphabetic|isDefined|getType|getName)
             java/time/.*[.](ofLocalized|getDisplayName)
