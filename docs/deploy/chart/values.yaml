@@ -1,6 +1,10 @@
 # One release runs one replica, and names its objects after itself. docs/how-to/deploy.md has the steps.
 # A Secret with keys holds NAME.p12, and their password under "password".
 
+# Replaces the release's name in the names of all objects. In an umbrella chart, the default is RELEASE-ALIAS.
+# Never change it later, because it also names the replica's host and its claims.
+fullnameOverride: ""
+
 image:
   # Required: the image that you have built from docs/deploy/Containerfile.
   repository: ""
@@ -75,7 +79,7 @@ gateway:
   replicaCount: 2
   # A Secret with gateway.p12, and the callers' token under "token".
   existingSecret: ""
-  # A Secret of the type kubernetes.io/tls, with a key in PKCS #8. Restart the gateway after a renewal.
+  # A Secret of the type kubernetes.io/tls, with a key in PKCS #8. A renewal needs no restart.
   tlsSecret: ""
   resources:
     requests: {cpu: 500m, memory: 1Gi}
@@ -131,6 +135,15 @@ podLabels: {}
 podAnnotations: {}
 nodeSelector: {}
 tolerations: []
+# It adds to the rule that keeps replicas on different nodes.
+affinity: {}
+# Without a name, a created account is named like the replica. KingCobra itself needs no API token.
+serviceAccount: {create: false, name: "", annotations: {}, automount: false}
+extraVolumes: []
+extraVolumeMounts: []
+# Their default securityContext is the one below. One that mounts data, history or application runs only in the replica's pod.
+# Likewise, backups selects the backup job, and tls the gateway.
+initContainers: []
 priorityClassName: ""
 # These two meet the Pod Security Standard "restricted".
 podSecurityContext:

@@ -1,8 +1,13 @@
 {{/* Unless a comment says otherwise, a helper takes a list of the root context and a section of the values, such as "gateway". */}}
 
+{{/* Names this instance of the chart. In an umbrella chart, the chart's name is its alias. It takes the root context. */}}
+{{- define "kingcobra.fullname" -}}
+{{ .Values.fullnameOverride | default (ternary .Release.Name (print .Release.Name "-" (lower .Chart.Name | replace "_" "-")) .Chart.IsRoot) }}
+{{- end }}
+
 {{- define "kingcobra.selector" -}}
 app.kubernetes.io/name: kingcobra
-app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "kingcobra.fullname" (first .) | quote }}
 app.kubernetes.io/component: {{ last . }}
 {{- end }}
 
@@ -27,7 +32,7 @@ helm.sh/chart: {{ $.Chart.Name }}-{{ $.Chart.Version | replace "+" "_" }}
 {{- end }}
 
 {{- define "kingcobra.name" -}}
-{{ (first .).Release.Name }}{{ if ne (last .) "replica" }}-{{ last . }}{{ end }}
+{{ include "kingcobra.fullname" (first .) }}{{ if ne (last .) "replica" }}-{{ last . }}{{ end }}
 {{- end }}
 
 {{- define "kingcobra.metadata" -}}
@@ -55,6 +60,52 @@ annotations: {{ toJson . }}
 {{- end }}
 {{- end }}
 
+{{/* It takes the root context, and is empty for the namespace's default account. */}}
+{{- define "kingcobra.serviceAccount" -}}
+{{ .Values.serviceAccount.name | default (ternary (include "kingcobra.fullname" .) "" .Values.serviceAccount.create) }}
+{{- end }}
+
+{{/* The user's terms and the chart's own, as JSON. Neither replaces the other. */}}
+{{- define "kingcobra.affinity" -}}
+{{- $ := first . }}
+{{- $all := deepCopy ($.Values.affinity | default dict) }}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" }}
+{{- if and (eq (last .) "replica") (not $.Values.replica.shareNode) }}
+{{- $_ := set $term "labelSelector" (dict "matchLabels" (set (include "kingcobra.group" $ | fromYaml) "app.kubernetes.io/component" "replica")) }}
+{{- include "kingcobra.addTerm" (list $all "podAntiAffinity" "requiredDuringSchedulingIgnoredDuringExecution" $term) }}
+{{- else if eq (last .) "backup" }}
+{{- /* The first job binds the volume, which the replica's pod must be able to mount for maintenance. */}}
+{{- $_ := set $term "labelSelector" (dict "matchLabels" (include "kingcobra.selector" (list $ "replica") | fromYaml)) }}
+{{- include "kingcobra.addTerm" (list $all "podAffinity" "preferredDuringSchedulingIgnoredDuringExecution" (dict "weight" 100 "podAffinityTerm" $term)) }}
+{{- end }}
+{{- toJson $all }}
+{{- end }}
+
+{{/* It takes an affinity, the two keys of one of its lists, and a term for that list. */}}
+{{- define "kingcobra.addTerm" -}}
+{{- $kind := get (first .) (index . 1) | default dict }}
+{{- $terms := get $kind (index . 2) | default list }}
+{{- $_ := set (first .) (index . 1) (set $kind (index . 2) (append $terms (last .))) }}
+{{- end }}
+
+{{/* The init containers of a pod, as JSON. It leaves out those that mount a volume of another kind of pod. */}}
+{{- define "kingcobra.initContainers" -}}
+{{- $ := first . }}
+{{- $part := last . }}
+{{- $owners := dict "data" "replica" "history" "replica" "application" "replica" "backups" "backup" "tls" "gateway" }}
+{{- $all := list }}
+{{- range $.Values.initContainers }}
+{{- $fits := true }}
+{{- range .volumeMounts }}
+{{- $fits = and $fits (eq $part (get $owners .name | default $part)) }}
+{{- end }}
+{{- if $fits }}
+{{- $all = append $all (set (deepCopy .) "securityContext" (.securityContext | default $.Values.securityContext)) }}
+{{- end }}
+{{- end }}
+{{- toJson $all }}
+{{- end }}
+
 {{/* The common part of a pod. It ends with the volumes, so the caller can add some. */}}
 {{- define "kingcobra.pod" -}}
 {{- $ := first . -}}
@@ -63,7 +114,16 @@ annotations: {{ toJson . }}
 {{- if and $.Values.replica.zone (has (last .) (list "replica" "backup")) }}
 {{- $_ := set $nodes "topology.kubernetes.io/zone" $.Values.replica.zone }}
 {{- end -}}
-automountServiceAccountToken: false
+automountServiceAccountToken: {{ $.Values.serviceAccount.automount }}
+{{- with include "kingcobra.serviceAccount" $ }}
+serviceAccountName: {{ quote . }}
+{{- end }}
+{{- with include "kingcobra.affinity" . | fromJson }}
+affinity: {{ toJson . }}
+{{- end }}
+{{- with include "kingcobra.initContainers" . | fromJsonArray }}
+initContainers: {{ toJson . }}
+{{- end }}
 enableServiceLinks: false
 securityContext: {{ toJson $.Values.podSecurityContext }}
 {{- range $field, $value := set (pick $.Values "imagePullSecrets" "tolerations" "priorityClassName") "nodeSelector" $nodes }}
@@ -82,6 +142,9 @@ volumes:
   # It has no size limit, because Kubernetes enforces one by evicting the pod.
   - name: tmp
     emptyDir: {}
+  {{- range $.Values.extraVolumes }}
+  - {{ toJson . }}
+  {{- end }}
 {{- end }}
 
 {{/* The common part of a container. It ends with the mounts, so the caller can add some. */}}
@@ -111,6 +174,9 @@ volumeMounts:
   - {name: config, mountPath: /config, readOnly: true}
   - {name: keys, mountPath: /keys, readOnly: true}
   - {name: tmp, mountPath: /tmp}
+  {{- range $.Values.extraVolumeMounts }}
+  - {{ toJson . }}
+  {{- end }}
 {{- end }}
 
 {{/* The next two take nothing. */}}

@@ -21,16 +21,6 @@ spec:
           {{- include "kingcobra.pod" $backup | nindent 10 }}
             - name: backups
               persistentVolumeClaim: {claimName: {{ include "kingcobra.claim" $backup }}}
-          # The first job binds the volume, which the replica's pod must be able to mount for maintenance.
-          affinity:
-            podAffinity:
-              preferredDuringSchedulingIgnoredDuringExecution:
-                - weight: 100
-                  podAffinityTerm:
-                    topologyKey: kubernetes.io/hostname
-                    labelSelector:
-                      matchLabels:
-                        {{- include "kingcobra.selector" (list . "replica") | nindent 24 }}
           containers:
             - name: backup
               {{- include "kingcobra.container" $backup | nindent 14 }}

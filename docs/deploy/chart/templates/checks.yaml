@@ -1,6 +1,6 @@
 {{- /* values.schema.json checks each value alone. This file checks the rest, and renders nothing. */ -}}
-{{- if not (regexMatch "^[a-z][-a-z0-9]{0,44}$" .Release.Name) }}
-{{- fail "the release's name becomes a host name: begin it with a letter, and use at most 45 letters, digits and hyphens" }}
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,44}$" (include "kingcobra.fullname" .)) }}
+{{- fail (printf "%s becomes a host name: choose a release name or fullnameOverride that begins with a letter, and has at most 45 letters, digits and hyphens" (include "kingcobra.fullname" .)) }}
 {{- end }}
 {{- with .Values }}
 {{- $_ := required "image.repository is missing: name the image that you have built" .image.repository }}
@@ -14,6 +14,28 @@
 {{- $limit := dig "resources" "limits" "memory" "" . | toString }}
 {{- if and (regexMatch "^([0-9.]+[MGT]i? ){2}$" (printf "%s %s " $request $limit)) (gt (include "kingcobra.bytes" $request | int64) (include "kingcobra.bytes" $limit | int64)) }}
 {{- fail (printf "%s.resources requests %s of memory, above its limit of %s: set both" $part $request $limit) }}
+{{- end }}
+{{- end }}
+{{- if eq (toString .enabled) "false" }}
+{{- fail "enabled=false has no effect: name it as the condition of this dependency in the umbrella chart" }}
+{{- end }}
+{{- if and .serviceAccount.annotations (not .serviceAccount.create) }}
+{{- fail "serviceAccount.annotations has no effect: set serviceAccount.create" }}
+{{- end }}
+{{- $volumes := list "config" "keys" "tmp" }}
+{{- $special := list "data" "history" "application" "backups" "tls" }}
+{{- range .extraVolumes }}
+{{- if has .name (concat $volumes $special) }}
+{{- fail (printf "the name %s in extraVolumes is taken: choose another" .name) }}
+{{- end }}
+{{- $volumes = append $volumes .name }}
+{{- end }}
+{{- range .extraVolumeMounts }}
+{{- if not (has .name $volumes) }}
+{{- fail (printf "extraVolumeMounts names the volume %s, which not all pods have: add one to extraVolumes" .name) }}
+{{- end }}
+{{- if regexMatch "^/(data|history|backups)(/|$)" (clean .mountPath) }}
+{{- fail (printf "a mount at %s would hide stored data: choose another mountPath, or set persistence.existingClaim" .mountPath) }}
 {{- end }}
 {{- end }}
 {{- if and .application.volume (not .application.classes) }}

@@ -8,7 +8,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: kingcobra
-      app.kubernetes.io/instance: {{ .Release.Name | quote }}
+      app.kubernetes.io/instance: {{ include "kingcobra.fullname" . | quote }}
   podMetricsEndpoints:
     - port: monitor
       interval: {{ .Values.podMonitor.interval }}

@@ -6,7 +6,7 @@ kind: StatefulSet
 metadata:
   {{- include "kingcobra.metadata" $replica | nindent 2 }}
 spec:
-  serviceName: {{ .Release.Name | quote }}
+  serviceName: {{ include "kingcobra.fullname" . | quote }}
   # Never scale it up: two processes with one key are a faulty replica.
   replicas: 1
   # With the default policy, a pod that is not ready would block the update that fixes it.
@@ -33,16 +33,6 @@ spec:
         - name: application
           {{- toYaml . | nindent 10 }}
         {{- end }}
-      {{- if not .Values.replica.shareNode }}
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels:
-                  {{- include "kingcobra.group" . | nindent 18 }}
-                  app.kubernetes.io/component: replica
-      {{- end }}
       containers:
         - name: replica
           {{- include "kingcobra.container" $replica | nindent 10 }}

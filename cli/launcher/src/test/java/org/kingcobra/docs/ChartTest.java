@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -209,6 +210,90 @@ class ChartTest {
     }
 
     @Test
+    void theCustomaryValuesReachEachPodAndKeepTheReplicasApart() throws IOException, InterruptedException {
+        String yaml = render(String.join(
+                ",",
+                FEATURES,
+                "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey=rack",
+                "serviceAccount.create=true,serviceAccount.annotations.role=shop",
+                "extraVolumes[0].name=agent,extraVolumes[0].emptyDir.medium=Memory",
+                "extraVolumeMounts[0].name=agent,extraVolumeMounts[0].mountPath=/agent",
+                "initContainers[0].name=fetch,initContainers[0].image=tools",
+                "initContainers[1].name=inspect,initContainers[1].image=tools",
+                "initContainers[1].volumeMounts[0].name=data,initContainers[1].volumeMounts[0].mountPath=/data"));
+        var account = parse(yaml, ServiceAccount.class).get(0).getMetadata();
+        assertEquals(Map.of("role", "shop"), account.getAnnotations());
+        for (PodTemplateSpec pod : pods(yaml)) {
+            var spec = pod.getSpec();
+            boolean isReplica = container(pod).getName().equals("replica");
+            assertEquals(account.getName(), spec.getServiceAccountName());
+            assertEquals(
+                    isReplica ? List.of("rack", "kubernetes.io/hostname") : List.of("rack"),
+                    spec.getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution().stream()
+                            .map(term -> term.getTopologyKey())
+                            .toList());
+            assertEquals(isReplica ? 2 : 1, spec.getInitContainers().size());
+            assertTrue(spec.getInitContainers().get(0).getSecurityContext().getReadOnlyRootFilesystem());
+            assertTrue(spec.getVolumes().stream().map(Volume::getName).anyMatch("agent"::equals));
+            assertTrue(container(pod).getVolumeMounts().stream()
+                    .map(VolumeMount::getName)
+                    .anyMatch("agent"::equals));
+        }
+        assertEquals(
+                1,
+                pods(yaml)
+                        .get(1)
+                        .getSpec()
+                        .getAffinity()
+                        .getPodAffinity()
+                        .getPreferredDuringSchedulingIgnoredDuringExecution()
+                        .size());
+    }
+
+    @Test
+    void fourInstancesInAnUmbrellaChartShareNoObjectAndNoPod(@TempDir Path umbrella)
+            throws IOException, InterruptedException {
+        Files.createDirectory(umbrella.resolve("charts"));
+        output(0, new ProcessBuilder("helm", "package", "../../docs/deploy/chart", "-d", umbrella + "/charts"));
+        StringBuilder chart = new StringBuilder("apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n");
+        ProcessBuilder helm = new ProcessBuilder(
+                "helm",
+                "template",
+                "shop",
+                umbrella.toString(),
+                "--kube-version=1.31.0",
+                "--set=d.fullnameOverride=spare");
+        for (String alias : List.of("a", "b", "c", "d")) {
+            chart.append("- {name: kingcobra, version: '*', alias: " + alias + ", condition: " + alias + ".enabled}\n");
+            String values = String.join(",", REQUIRED, FEATURES, "enabled=true,serviceAccount.create=true");
+            helm.command().add("--set=" + alias + "." + values.replace(",", "," + alias + "."));
+        }
+        Files.writeString(umbrella.resolve("Chart.yaml"), chart);
+        String output = output(0, helm);
+        String yaml = output.substring(output.indexOf("---\n"));
+
+        List<String> objects = documents(yaml)
+                .map(object -> object.path("kind") + " " + object.at("/metadata/name"))
+                .toList();
+        assertEquals(objects.stream().distinct().toList(), objects);
+        assertEquals(
+                List.of("shop-a", "shop-b", "shop-c", "spare"),
+                parse(yaml, StatefulSet.class).stream()
+                        .map(set -> set.getSpec().getServiceName())
+                        .toList());
+        List<PodTemplateSpec> pods = pods(yaml);
+        for (Service service : parse(yaml, Service.class)) {
+            var selector = service.getSpec().getSelector().entrySet();
+            assertEquals(
+                    1,
+                    pods.stream()
+                            .filter(pod ->
+                                    pod.getMetadata().getLabels().entrySet().containsAll(selector))
+                            .count());
+        }
+    }
+
+    @Test
     void aVolumeMayHaveAFractionalSize() throws IOException, InterruptedException {
         assertTrue(render("history.persistence.size=1.5Ti,history.maxSize=1Ti").contains("1.5Ti"));
     }
@@ -252,6 +337,11 @@ class ChartTest {
             history.persistence.existingClaim=a           | share the claim
             history.persistence.size=0.5Ti,history.maxSize=512Gi | below history.persistence.size
             history.persistence.size=0.0Ti                | size
+            extraVolumes[0].name=data                     | is taken
+            extraVolumeMounts[0].name=a,extraVolumeMounts[0].mountPath=/a | add one to extraVolumes
+            extraVolumeMounts[0].name=tmp,extraVolumeMounts[0].mountPath=/data/replica | would hide stored data
+            serviceAccount.annotations.role=a             | set serviceAccount.create
+            enabled=false                                 | condition
             backup.keep=0                                 | keep
             backup.schedule=3 25 * * *                    | schedule
             gateway.enabled=true,gateway.existingSecret=a | gateway.tlsSecret is missing
