@@ -388,8 +388,8 @@ public final class OpenApi {
             case ONE -> value;
             case OPTIONAL -> ImmutableMap.of("anyOf", List.of(value, ImmutableMap.of("type", "null")));
             case MAP -> ImmutableMap.of("type", "object", "additionalProperties", value);
-            case SET -> ImmutableMap.of("type", "array", "items", value, "uniqueItems", true);
-            case LIST, UNPACKED_LIST, PAIRS -> ImmutableMap.of("type", "array", "items", value);
+            // For uniqueItems, generators declare a JavaScript Set, which they fail to convert where it is nested.
+            case LIST, UNPACKED_LIST, SET, PAIRS -> ImmutableMap.of("type", "array", "items", value);
         };
     }
 
