@@ -31,13 +31,13 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 
 /**
- * Encodes the values of one Java type as a Protocol Buffers message. Each value has exactly one encoding.
+ * Encodes the values of one Java type as a Protocol Buffers message. Each value has exactly one canonical encoding.
  *
  * <p>A type is made of records, enums, sealed interfaces, {@code List}, {@code Set}, {@code Map}, their sorted and navigable
  * interfaces, {@code Optional} and generated protobuf messages without maps. Its scalars are the primitives and their boxes,
  * {@code String}, {@code ByteString}, {@code UUID}, {@code BigDecimal}, {@code BigInteger}, {@code Currency}, {@link ClientId},
  * {@link Digest}, and the values of {@code java.time} that need no zone rules. No value is null, and messages nest at most 32
- * deep. A decoded set or map is immutable and ascends, whatever class or comparator was encoded.
+ * deep. A decoded set or map is immutable and ascends, whatever class was encoded. A sorted field must have that order already.
  *
  * <p>A record's fields have their positions as numbers, so a record grows only at its end ({@link Since}). Decoding calls
  * the canonical constructor, so its checks hold for every decoded value. A codec is safe to use from any thread.
@@ -203,11 +203,22 @@ public final class RecordCodec<T> implements Codec<T> {
      * Encodes a value without the fields of later versions.
      *
      * @throws IllegalArgumentException if the value holds null, half of a surrogate pair, or a constant or case of a later
-     *     version, or is nested too deep
+     *     version, or a sorted field with an order that decoding would not restore, or is nested too deep
      */
     public ByteString encode(T value, int version) {
         checkArgument(value != null, "expected a %s, got null", name);
-        return ValueWriter.write(shape, value, version);
+        return ValueWriter.write(shape, value, version, /* isAnswer= */ false);
+    }
+
+    /**
+     * Encodes an answer or an event. Its sorted sets and maps keep their order, for readers in other languages, so
+     * {@link #decodeCanonical} may refuse the result.
+     *
+     * @throws IllegalArgumentException for the same reasons as {@link #encode(Object, int)}
+     */
+    public ByteString encodeAnswer(T value, int version) {
+        checkArgument(value != null, "expected a %s, got null", name);
+        return ValueWriter.write(shape, value, version, /* isAnswer= */ true);
     }
 
     /**

@@ -19,22 +19,26 @@ import org.kingcobra.bft.schema.Shape.Union;
 /**
  * The order in which a decoded set or map iterates. It is consistent with {@code equals}, and uses no hash codes. So it is
  * the same in every process, and no choice of keys makes a lookup linear.
+ *
+ * @param version the fields of later versions do not count
  */
-record ValueOrder(Shape shape) implements Comparator<Object> {
+record ValueOrder(Shape shape, int version) implements Comparator<Object> {
     @Override
     public int compare(Object one, Object other) {
         return compare(shape, one, other);
     }
 
-    private static int compare(Shape shape, Object one, Object other) {
+    private int compare(Shape shape, Object one, Object other) {
         if (shape instanceof Struct struct) {
             int order = 0;
             for (int i = 0; order == 0 && i < struct.fields().size(); i++) {
                 Field field = struct.fields().get(i);
-                order = compare(
-                        field.shape(),
-                        field.accessor().apply(struct.type().cast(one)),
-                        field.accessor().apply(struct.type().cast(other)));
+                order = field.since() > version
+                        ? 0
+                        : compare(
+                                field.shape(),
+                                field.accessor().apply(struct.type().cast(one)),
+                                field.accessor().apply(struct.type().cast(other)));
             }
             return order;
         } else if (shape instanceof Union union) {
@@ -63,7 +67,7 @@ record ValueOrder(Shape shape) implements Comparator<Object> {
         return scalars(one, other);
     }
 
-    private static int elements(Shape element, List<?> one, List<?> other) {
+    private int elements(Shape element, List<?> one, List<?> other) {
         int order = 0;
         for (int i = 0; order == 0 && i < Math.min(one.size(), other.size()); i++) {
             order = compare(element, one.get(i), other.get(i));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
+import java.util.Comparator;
 import java.util.Currency;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -78,12 +79,37 @@ class EverydayTypesTest {
         Book book = RecordCodec.of(Book.class)
                 .copy(
                         new Book(
-                                new TreeSet<>(Set.of(new Bid(1), new Bid(2))).descendingSet(),
+                                new TreeSet<>(Set.of(new Bid(1), new Bid(2))),
                                 new TreeMap<>(Map.of(new BigDecimal("10.00"), "gold"))),
                         1);
 
         assertEquals(new Bid(2), book.bids().first());
         assertEquals("gold", book.tiers().get(BigDecimal.TEN));
+    }
+
+    record Seat(int row) {}
+
+    record Hall(SortedSet<Seat> seats) {}
+
+    @Test
+    void anOrderThatDecodingWouldLoseIsRefusedByItsField() {
+        assertOrderRefused("tiers", new Book(new TreeSet<>(), new TreeMap<>(Comparator.reverseOrder())));
+        assertOrderRefused("bids", new Book(new TreeSet<Bid>().descendingSet(), new TreeMap<>()));
+        var seats = new TreeSet<>(Comparator.comparingInt(Seat::row));
+        seats.addAll(List.of(new Seat(1), new Seat(2)));
+        assertOrderRefused("seats", new Hall(seats.descendingSet()));
+
+        assertEquals(new Hall(seats), RecordCodec.of(Hall.class).copy(new Hall(seats), 1));
+        Book natural = new Book(new TreeSet<Bid>(Comparator.naturalOrder()), new TreeMap<>());
+        assertEquals(natural, RecordCodec.of(Book.class).copy(natural, 1));
+    }
+
+    private static void assertOrderRefused(String field, Object value) {
+        String message = assertThrows(
+                        IllegalArgumentException.class,
+                        () -> RecordCodec.ofValue(value).encode(value))
+                .toString();
+        assertTrue(message.contains("sorted field " + field) && message.contains("descendingMap()"), message);
     }
 
     record Numbers(Set<Long> all) {}

@@ -3,6 +3,7 @@ package org.kingcobra.sim.service;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Ordering;
@@ -94,10 +95,13 @@ final class JavaLiterals {
         } else if (list.order().equals(Ordering.natural())) {
             return "new " + name(list.isMap() ? TreeMap.class : TreeSet.class) + "<>(" + plain + ")";
         }
-        String anyOrder = name(Ordering.class) + ".usingToString()";
+        String keys = list.isMap()
+                ? name(ImmutableMap.class) + ".<Object, Object>ofEntries" + elements + ".keySet().asList()"
+                : name(List.class) + ".<Object>of" + elements;
+        String order = name(Ordering.class) + ".explicit(" + keys + ")";
         return list.isMap()
-                ? name(ImmutableSortedMap.class) + ".copyOf(" + plain + ", " + anyOrder + ")"
-                : name(ImmutableSortedSet.class) + ".copyOf(" + anyOrder + ", " + plain + ")";
+                ? name(ImmutableSortedMap.class) + ".copyOf(" + plain + ", " + order + ")"
+                : name(ImmutableSortedSet.class) + ".copyOf(" + order + ", " + plain + ")";
     }
 
     private String scalar(Object value) {

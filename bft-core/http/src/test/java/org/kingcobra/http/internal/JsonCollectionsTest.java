@@ -1,0 +1,75 @@
+package org.kingcobra.http.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+class JsonCollectionsTest {
+    record Rooms(SortedSet<Integer> free, SortedMap<Integer, Boolean> floors) {}
+
+    record Announce(Rooms rooms) implements Command<Rooms> {}
+
+    private final Client client = ServiceHarness.with(Services.mount("hotel", service -> {
+                service.event(Rooms.class);
+                service.retainEvents(1, 1 << 20);
+                service.command(Announce.class, (announce, call) -> {
+                    call.publish(announce.rooms());
+                    return announce.rooms();
+                });
+                return service;
+            }))
+            .client("ann");
+    private final ApiSchema schema = Describe.ask(client);
+
+    @Test
+    void answersAndEventsKeepTheirOrderWhileRequestsStayCanonical() throws InterruptedException {
+        Rooms rooms = new Rooms(new TreeSet<>(List.of(100, 200, 300)), new TreeMap<>(Map.of(-1, true, 1, false)));
+        String json = "{\"free\":[100,200,300],\"floors\":{\"-1\":true,\"1\":false}}";
+        int type = schema.entries().stream()
+                .filter(entry -> entry.name().equals("Rooms"))
+                .findFirst()
+                .orElseThrow()
+                .type();
+
+        ByteString answer = client.submit(NamedRequest.TAG, NamedRequest.payloadOf(new Announce(rooms)))
+                .join()
+                .result();
+        assertEquals(json, new JsonDecoder(schema).decode(type, answer));
+        assertEquals(
+                answer,
+                EventFollower.ofBytes(client, "hotel", "", List.of("Rooms"))
+                        .next()
+                        .events()
+                        .get(0)
+                        .value());
+        assertEquals(
+                RecordCodec.of(Rooms.class).encode(rooms), new JsonEncoder(schema, Map.of()).encode(type, "", json));
+    }
+
+    @Test
+    void aSetIsDescribedAsAPlainArray() throws IOException {
+        var description = new ObjectMapper().readTree(OpenApi.of(schema));
+        assertEquals(
+                "array",
+                description.at("/components/schemas/Rooms/properties/free/type").asText());
+        assertEquals(List.of(), description.findValues("uniqueItems"));
+    }
+}
