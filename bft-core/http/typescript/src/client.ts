@@ -131,7 +131,7 @@ export class Client<Paths = unknown> {
   #askingTime?: Promise<unknown>;
 
   constructor({ gateway, trust, signer, timeoutMillis = 60_000 }: ClientOptions) {
-    if (trust?.format !== "kingcobra trust 1") {
+    if (trust?.format !== "kingcobra trust 1" || !Array.isArray(trust.chain)) {
       throw new TypeError("expected as trust the parsed JSON that 'kingcobra trust' prints");
     } else if (typeof signer?.sign !== "function") {
       throw new TypeError("expected a signer: await signerOf or signerFromPem");

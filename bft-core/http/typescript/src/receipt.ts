@@ -1,7 +1,7 @@
 // The checks of a receipt (docs/reference/relay.md).
 import * as cbor from "cborg";
 import { type Bytes, concat, fromHex, hex, long, sha256, sized } from "./bytes.js";
-import { decode, record } from "./codec.js";
+import { decode, encode, record } from "./codec.js";
 import type { Configuration, Trust } from "./trust.js";
 
 /** The bytes do not prove the group's answer to this envelope. */
@@ -23,6 +23,7 @@ export interface Proven {
   party: string | null;
   batch: number;
   agreedTimeMicros: number;
+  /** Rebuilt from the verified parts, because a relay could alter the others so that `kingcobra verify` refuses the file. */
   file: Bytes;
 }
 
@@ -34,8 +35,13 @@ const LEAF = record({
 const REPLICA = { id: "UINT32", key: "RAW", address: "STRING" } as const;
 const MEMBER = record({ ...REPLICA, votes: "BOOL", isStandby: "BOOL", party: "STRING", predecessor: "UINT32" });
 const AUTHORITY = record({ "keys*": "RAW", threshold: "UINT32", "parties*": "STRING" });
-const CONFIGURATION = record({ number: "UINT64", "members*": MEMBER, authority: AUTHORITY });
-const PAGE = record({ "links*": record({ next: CONFIGURATION, "signers*": "UINT32", "signatures*": "RAW" }) });
+const CONFIGURATION = record({ number: "UINT64", "members*": MEMBER, "authority?": AUTHORITY });
+const LINK = record({ next: CONFIGURATION, "signers*": "UINT32", "signatures*": "RAW" });
+const PAGE = record({ "links*": "RAW" });
+const PAGE_BYTES_MAX = 256 << 10;
+const LINK_FRAMING_BYTES = 4;
+const FIELD_PRIME = 2n ** 255n - 19n;
+const GROUP_ORDER = 2n ** 252n + 27742317777372353535851937790883648493n;
 const AHEAD = 2;
 const SIGN1_TAG = 0xd2;
 
@@ -53,9 +59,48 @@ function quorumOf(configuration: Configuration): number {
   return Math.floor((n + Math.floor((n - 1) / 3)) / 2) + 1;
 }
 
+/** The replicas' rule is stricter than Web Crypto, which accepts a signature with the nonce 0. */
+function isCanonical(signature: Bytes): boolean {
+  const [r, s] = [0, 32].map(at => BigInt(`0x${hex(concat([signature.subarray(at, at + 32)]).reverse())}`));
+  const y = BigInt.asUintN(255, r);
+  return y >= 2n && y < FIELD_PRIME && s < GROUP_ORDER;
+}
+
 async function isSigned(key: string, message: Bytes, signature: Bytes): Promise<boolean> {
   const imported = await crypto.subtle.importKey("raw", concat([fromHex(key)]), "Ed25519", false, ["verify"]);
-  return signature.length === 64 && crypto.subtle.verify("Ed25519", imported, concat([signature]), concat([message]));
+  const isWellFormed = signature.length === 64 && isCanonical(signature);
+  return isWellFormed && crypto.subtle.verify("Ed25519", imported, concat([signature]), concat([message]));
+}
+
+/** Fills each page as far as possible, which is the only division that a file may have. */
+export function pagesOf(links: Bytes[]): Bytes[] {
+  const pages: Bytes[][] = [];
+  let free = 0;
+  for (const link of links) {
+    if (LINK_FRAMING_BYTES + link.length > free) {
+      pages.push([]);
+      free = PAGE_BYTES_MAX;
+    }
+    pages.at(-1)!.push(link);
+    free -= LINK_FRAMING_BYTES + link.length;
+  }
+  return pages.map(page => encode(PAGE, { links: page }));
+}
+
+const linksOf = (pages: Bytes[]): Bytes[] => pages.flatMap(page => decode(PAGE, page).links);
+
+/** A configuration without the values that its endorsements do not cover. */
+function endorsedPart({ number, members, authority }: any) {
+  const parties = authority?.parties.slice(0, authority.keys.length);
+  return {
+    number,
+    members: members.map((member: any) => ({
+      ...member,
+      votes: member.votes && !member.isStandby,
+      predecessor: member.votes || member.isStandby ? 0 : member.predecessor,
+    })),
+    authority: authority?.keys.length ? { ...authority, parties: parties.some(Boolean) ? parties : [] } : null,
+  };
 }
 
 /** The root to which an inclusion path leads, in the tree of RFC 9162. */
@@ -77,10 +122,13 @@ export async function rootOf(entry: Bytes, index: number, count: number, path: B
 /** Verifies receipts of one group, and keeps the newest configuration that one of them has proved. */
 export class ReceiptCheck {
   readonly #trust: Trust;
+  /** The encoded links from the genesis to the newest configuration. */
+  readonly #links: Bytes[];
   #newest: Configuration;
 
   constructor(trust: Trust) {
     this.#trust = trust;
+    this.#links = linksOf(trust.chain.map(fromHex));
     this.#newest = trust.configuration;
   }
 
@@ -99,30 +147,34 @@ export class ReceiptCheck {
     const [entryGroup, batch, digest, agreedTimeMicros, leaf] = parse(entry);
     check(hex(group) === this.#trust.group && hex(entryGroup) === this.#trust.group, "it belongs to another group");
     check(hex(request) === hex(envelope) && hex(digest) === hex(await sha256(envelope)), "it answers another request");
-    for (const page of pages) {
-      for (const link of decode(PAGE, page).links) {
-        await this.#follow(link);
-      }
+    for (const link of linksOf(pages)) {
+      await this.#follow(decode(LINK, link));
     }
     const configuration = this.#newest;
+    const chain = pagesOf(this.#links);
     const statements = new Map<string, string>();
+    const ofVoters: Bytes[] = [];
     for (const receipt of signed) {
-      const [key, statement] = await this.#statement(receipt, entry, batch);
+      const { key, statement, rebuilt } = await this.#statement(receipt, entry, batch);
       check(!statements.has(key), "it counts one signer twice");
       statements.set(key, statement);
+      if (Object.values(configuration.voters).includes(key)) {
+        ofVoters.push(rebuilt);
+      }
     }
     check(new Set(statements.values()).size === 1, "its signers disagree about the batch");
-    const signers = Object.values(configuration.voters).filter(key => statements.has(key)).length;
+    const signers = ofVoters.length;
     if (signers < quorumOf(configuration)) {
       throw new TooFewSignersError(`the receipt needs ${quorumOf(configuration)} present voters, and has ${signers}`);
     }
     const { results, party } = decode(LEAF, leaf).reply;
     check(results.length === 1 && results[0].status !== AHEAD, "its batch did not execute the request");
-    return { reply: results[0], party: party || null, batch, agreedTimeMicros, file };
+    const rebuilt = concat([cbor.encode([format, kind, entryGroup, chain, [envelope, entry, ...ofVoters]])]);
+    return { reply: results[0], party: party || null, batch, agreedTimeMicros, file: rebuilt };
   }
 
-  /** The signer of one COSE receipt, and what it has signed about the batch. */
-  async #statement(receipt: Bytes, entry: Bytes, batch: number): Promise<[string, string]> {
+  /** The signer of one COSE receipt, what it has signed about the batch, and the receipt in its canonical form. */
+  async #statement(receipt: Bytes, entry: Bytes, batch: number) {
     const [protectedHeader, proofs, payload, signature] = parse(receipt.subarray(1));
     check(receipt[0] === SIGN1_TAG && payload === null, "a signature is no COSE_Sign1 with a detached payload");
     const header = parse(protectedHeader);
@@ -132,14 +184,28 @@ export class ReceiptCheck {
     check(header.get(15).get(1) === `kingcobra:${this.#trust.group}`, "it was signed for another group");
     check((hex(history) || this.#trust.group) === this.#trust.history, "it belongs to another history");
     check(sequence === batch && batch >= 1 && leaves === count, "it was signed for another batch");
+    // A faulty voter can sign any header.
+    const expected = new Map<number | string, unknown>([
+      [1, -8],
+      [4, fromHex(key)],
+      [15, new Map([[1, `kingcobra:${this.#trust.group}`], [2, `${batch}`]])],
+      [395, 1],
+      ["kingcobra", [batch, count, fromHex(hex(chainHead)), fromHex(hex(history))]],
+    ]);
+    check(Number.isInteger(count) && hex(protectedHeader) === hex(cbor.encode(expected)), "a signature has another header");
     const root = await rootOf(entry, index, count, path);
     const message = cbor.encode(["Signature1", protectedHeader, new Uint8Array(), root]);
     check(await isSigned(key, message, signature), "a signature does not cover its answer");
-    return [key, `${count} ${hex(root)} ${hex(chainHead)}`];
+    const inclusion = new Map([[396, new Map([[-1, [cbor.encode([count, index, Array.from(path)])]]])]]);
+    const rebuilt = concat([Uint8Array.of(SIGN1_TAG), cbor.encode([protectedHeader, inclusion, null, signature])]);
+    return { key, statement: `${count} ${hex(root)} ${hex(chainHead)} ${hex(history)}`, rebuilt };
   }
 
   /** A known link is skipped, so retired keys cannot replace it. */
-  async #follow({ next, signers, signatures }: { next: any; signers: number[]; signatures: Bytes[] }): Promise<void> {
+  async #follow(link: { next: any; signers: number[]; signatures: Bytes[] }): Promise<void> {
+    const next = endorsedPart(link.next);
+    const signers = [...link.signers].sort((one, other) => one - other);
+    const signatures = signers.map(id => link.signatures[link.signers.indexOf(id)]);
     const last = this.#newest;
     const number = Number(next.number);
     if (number <= last.number) {
@@ -152,15 +218,16 @@ export class ReceiptCheck {
     for (const [index, id] of signers.entries()) {
       check(last.voters[id] && (await isSigned(last.voters[id], statement, signatures[index])), unproven);
     }
-    // The statement of a standby does not cover its field "votes".
-    const voters = next.members.filter((member: any) => member.votes && !member.isStandby);
+    const voters = next.members.filter((member: any) => member.votes);
     if (number > this.#newest.number) {
+      this.#links.push(encode(LINK, { next, signers, signatures }));
       this.#newest = { number, voters: Object.fromEntries(voters.map((member: any) => [member.id, hex(member.key)])) };
     }
   }
 
   /** Keys are hashed without their lengths, so one of another length could swallow its neighbours. */
   #endorsed({ number, members, authority }: any): Promise<Bytes> {
+    authority ??= { keys: [], threshold: 0 };
     check(authority.keys.every(is32) && members.every((member: any) => is32(member.key)), "a key in its chain is damaged");
     const parts = [sized("kingcobra configuration 3"), fromHex(this.#trust.group), long(number)];
     parts.push(long(authority.threshold), long(authority.keys.length));

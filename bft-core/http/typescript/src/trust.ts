@@ -22,6 +22,8 @@ export interface Trust {
   group: string;
   history: string;
   configuration: Configuration;
+  /** The pages of links from the genesis to that configuration. */
+  chain: string[];
   statuses: Record<string, string>;
   entries: Entry[];
   types: { form: string; name: string; members: Member<number>[] }[];

@@ -1,11 +1,13 @@
 // RelayVectorsTest writes the vectors with the Java library.
 import assert from "node:assert/strict";
+import { createHash, createPrivateKey, sign } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { fromHex, hex, sha256 } from "../dist/bytes.js";
+import * as cbor from "cborg";
+import { concat, fromHex, hex, sha256 } from "../dist/bytes.js";
 import { decode, encode, record } from "../dist/codec.js";
 import { ASK_TIME, named, once, orderedRead, seal, signerFromPem } from "../dist/envelope.js";
-import { InvalidReceiptError, ReceiptCheck, rootOf } from "../dist/receipt.js";
+import { InvalidReceiptError, ReceiptCheck, pagesOf, rootOf } from "../dist/receipt.js";
 import { entryOf, typesOf } from "../dist/trust.js";
 
 const vectors = JSON.parse(readFileSync(new URL("../vectors.json", import.meta.url)));
@@ -81,6 +83,111 @@ test("no byte of a receipt can be changed", async () => {
   for (let at = 0; at < file.length; at++) {
     await assert.rejects(verify(file.with(at, file[at] ^ 1)), InvalidReceiptError, `byte ${at}`);
   }
+});
+
+// Java accepts the valid vectors, so a client that returns exactly their bytes returns a valid receipt.
+const CHANGED = "a quorum after a change of keys";
+const parse = bytes => cbor.decode(bytes, { useMaps: true });
+const MEMBER = record({ id: "UINT32", key: "RAW", at: "RAW", votes: "BOOL", isStandby: "BOOL", party: "RAW", predecessor: "UINT32" });
+const AUTHORITY = record({ "keys*": "RAW", threshold: "UINT32", "parties*": "STRING" });
+const NEXT = record({ number: "UINT64", "members*": MEMBER, authority: AUTHORITY });
+const PAGE = record({ "links*": record({ next: NEXT, "signers*": "UINT32", "signatures*": "RAW" }) });
+
+function altered(change) {
+  const file = parse(fileOf(CHANGED));
+  change(file);
+  return cbor.encode(file);
+}
+
+const inLink = change => file => {
+  const page = decode(PAGE, file[3][0]);
+  change(page.links[0]);
+  file[3][0] = encode(PAGE, page);
+};
+
+const inSignature = change => file => {
+  const signed = parse(file[4][2].subarray(1));
+  change(signed);
+  file[4][2] = concat([[0xd2], cbor.encode(signed)]);
+};
+
+for (const [name, change] of Object.entries({
+  "nothing": () => {},
+  "a further field": file => file.push(0),
+  "a group as an array": file => (file[2] = [...file[2]]),
+  "a request as an array": file => (file[4][0] = [...file[4][0]]),
+  "an empty page": file => file[3].push(new Uint8Array()),
+  "a repeated page": file => file[3].push(file[3][0]),
+  "an unknown field of a page": file => (file[3][0] = concat([file[3][0], [0x78, 1]])),
+  "a retired signer": file => file[4].push(parse(fileOf("a retired key"))[4][2]),
+  "reversed endorsements": inLink(link => [link.signers, link.signatures].forEach(list => list.reverse())),
+  "a surplus endorsement": inLink(link => link.signatures.push(new Uint8Array(64))),
+  "a surplus party": inLink(link => link.next.authority.parties.push("echo")),
+  "a vote of a standby": inLink(link => (link.next.members[4].votes = true)),
+  "a predecessor of a voter": inLink(link => (link.next.members[0].predecessor = 2)),
+  "a further part of a signature": inSignature(signed => signed.push(0)),
+  "an unprotected header": inSignature(signed => signed[1].set(7, 0)),
+  "a second path": inSignature(signed => signed[1].get(396).get(-1).push(new Uint8Array())),
+})) {
+  test(`the honest file is returned after a relay adds ${name}`, async () => {
+    assert.equal(hex((await verify(altered(change))).file), hex(fileOf(CHANGED)));
+  });
+}
+
+test("a relay can neither drop nor replace the links that the client knows", async () => {
+  const experienced = new ReceiptCheck(trust);
+  await verify(fileOf(CHANGED), experienced);
+  const pages = parse(fileOf(CHANGED))[3];
+  const members = decode(PAGE, pages[0]).links[0].next.members.filter(member => member.votes);
+  const configuration = { number: 1, voters: Object.fromEntries(members.map(({ id, key }) => [id, hex(key)])) };
+  for (const check of [experienced, new ReceiptCheck({ ...trust, configuration, chain: pages.map(hex) })]) {
+    for (const change of [file => file[3].pop(), inLink(link => link.next.members.pop())]) {
+      assert.equal(hex((await verify(altered(change), check)).file), hex(fileOf(CHANGED)));
+    }
+  }
+});
+
+test("a page holds 256 KiB of links, with 4 bytes for the framing of each", () => {
+  const half = new Uint8Array((128 << 10) - 4);
+  assert.equal(pagesOf([half, half]).length, 1);
+  assert.equal(pagesOf([half, concat([half, [0]])]).length, 2);
+});
+
+test("a faulty voter cannot sign in a form that Java refuses", async () => {
+  const seed = createHash("sha256").update("kingcobra well-known identity replica 4").digest();
+  const key = createPrivateKey({ key: Buffer.from(`302e020100300506032b657004220420${hex(seed)}`, "hex"), format: "der", type: "pkcs8" });
+  const [, entry, first] = parse(fileOf(CHANGED))[4];
+  const [count, index, path] = parse(parse(first.subarray(1))[1].get(396).get(-1)[0]);
+  const root = await rootOf(entry, index, count, path);
+  const signedWith = (change, signer = message => sign(null, message, key)) =>
+    altered(inSignature(signed => {
+      const header = parse(signed[0]);
+      change(header);
+      signed[0] = cbor.encode(header);
+      signed[3] = signer(cbor.encode(["Signature1", signed[0], new Uint8Array(), root]), header.get(4));
+    }));
+
+  await verify(signedWith(() => {}));
+  for (const change of [
+    header => header.set(1, -19),
+    header => header.set(7, 0),
+    header => header.delete(395),
+    header => header.get(15).set(2, "1"),
+    header => header.get("kingcobra").push(0),
+    header => (header.get("kingcobra")[2] = [...header.get("kingcobra")[2]]),
+    header => (header.get("kingcobra")[3] = fromHex(trust.group)),
+  ]) {
+    await assert.rejects(verify(signedWith(change)), /another header|disagree/, `${change}`);
+  }
+
+  const hashed = (...parts) => BigInt(`0x${hex(createHash("sha512").update(concat(parts)).digest().reverse())}`);
+  const withNonceZero = (message, publicKey) => {
+    const neutral = new Uint8Array(32).with(0, 1);
+    const secret = (hashed(seed) & (2n ** 254n - 8n)) | (2n ** 254n);
+    const s = (hashed(neutral, publicKey, message) * secret) % (2n ** 252n + 27742317777372353535851937790883648493n);
+    return concat([neutral, fromHex(s.toString(16).padStart(64, "0")).reverse()]);
+  };
+  await assert.rejects(verify(signedWith(() => {}, withNonceZero)), /does not cover/);
 });
 
 /** The recursive definition of the tree, over the entries from one number up to another. */

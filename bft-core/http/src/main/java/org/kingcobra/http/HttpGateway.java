@@ -105,7 +105,7 @@ public final class HttpGateway implements AutoCloseable {
         Digest historyId = group.historyId();
         try {
             ApiSchema schema = Describe.ask(client);
-            return TrustFile.of(client.groupId(), historyId, group.configuration(), schema);
+            return TrustFile.of(client.groupId(), historyId, group.configurations(), schema);
         } catch (CompletionException e) {
             throw e.getCause() instanceof ClientException cause ? cause : e;
         }

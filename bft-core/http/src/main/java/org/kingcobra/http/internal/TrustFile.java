@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 
@@ -16,7 +17,8 @@ import org.kingcobra.bft.schema.ApiSchema;
 public final class TrustFile {
     private TrustFile() {}
 
-    public static String of(Digest group, Digest historyId, Configuration configuration, ApiSchema schema) {
+    public static String of(Digest group, Digest historyId, ConfigurationChain chain, ApiSchema schema) {
+        Configuration configuration = chain.newest();
         Map<Integer, String> voters = Maps.toMap(
                 configuration.voters(),
                 voter -> hex(configuration.key(voter).orElseThrow().key()));
@@ -27,6 +29,10 @@ public final class TrustFile {
                         "group", hex(group.bytes()),
                         "history", hex(historyId.bytes()),
                         "configuration", ImmutableMap.of("number", configuration.number(), "voters", voters),
+                        "chain",
+                                chain.pages().values().stream()
+                                        .map(page -> hex(page))
+                                        .toList(),
                         "statuses", statuses,
                         "entries", Lists.transform(schema.entries(), TrustFile::entry),
                         "types", Lists.transform(schema.types(), TrustFile::type)))

@@ -194,8 +194,8 @@ class RelayVectorsTest {
         schema.add("samples", ApiSchema.Kind.COMMAND, 1, RecordCodec.of(Sample.class), answer);
         schema.add("samples", ApiSchema.Kind.QUERY, 1, RecordCodec.of(Find.class), answer);
         schema.add("samples", ApiSchema.Kind.COMMAND, 1, RecordCodec.of(Spelling.class), answer);
-        ObjectNode trust = (ObjectNode)
-                json.readTree(TrustFile.of(FIRST.groupId(), FIRST.groupId(), FIRST.newest(), schema.build()));
+        ObjectNode trust =
+                (ObjectNode) json.readTree(TrustFile.of(FIRST.groupId(), FIRST.groupId(), FIRST, schema.build()));
         trust.remove("statuses"); // A new status changes no vector.
         all.put("seed", hex(SEED)).put("result", hex(RESULT)).set("trust", trust);
         addReceipts(addRequests());

@@ -26,7 +26,7 @@ import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
-import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
@@ -86,9 +86,9 @@ public final class Relay {
         return ((Source) client).relay();
     }
 
-    /** The newest configuration that the client has verified. */
-    public Configuration configuration() {
-        return io.configuration();
+    /** The configurations that the client has verified. */
+    public ConfigurationChain configurations() {
+        return group.configurations();
     }
 
     /** The history of the group. It waits for the first connection. */
@@ -202,7 +202,7 @@ public final class Relay {
         private void round(long millis) throws DeclinedException, InterruptedException {
             long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
             LinkRelayOffer offer = state.beginRound();
-            configuration().voters().forEach(voter -> group.offer(client, voter, offer));
+            io.configuration().voters().forEach(voter -> group.offer(client, voter, offer));
             while (state.receipt().isEmpty()
                     && endNanos - System.nanoTime() > 0
                     && arrivals.tryAcquire(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
