@@ -5,9 +5,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Lists;
 import com.google.common.net.HostAndPort;
 import io.micrometer.observation.ObservationRegistry;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -23,7 +20,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Client;
@@ -39,6 +35,7 @@ import org.kingcobra.http.internal.GatewayApi;
 import org.kingcobra.http.internal.HttpApi;
 import org.kingcobra.http.internal.HttpListener;
 import org.kingcobra.http.internal.RelayApi;
+import org.kingcobra.http.internal.ReloadingTls;
 import org.kingcobra.http.internal.TrustFile;
 import org.slf4j.LoggerFactory;
 
@@ -143,7 +140,7 @@ public final class HttpGateway implements AutoCloseable {
         private final String host;
         private final InetSocketAddress address;
         private Optional<String> token = Optional.empty();
-        private Optional<SslContext> tls = Optional.empty();
+        private Optional<ReloadingTls<?>> tls = Optional.empty();
         private Optional<GroupConfig> group = Optional.empty();
         private List<String> services = List.of();
         private boolean servesCommands = true;
@@ -179,40 +176,31 @@ public final class HttpGateway implements AutoCloseable {
         /**
          * Enables HTTPS with a certificate from PEM files, which are read immediately. The default is plain HTTP.
          *
+         * <p>When the files change, new connections get the renewed certificate. While the files are unreadable or do
+         * not match, the gateway logs a warning and keeps the previous certificate.
+         *
          * @param chain the file with the server's certificate chain
          * @param key the file with the private key, in unencrypted PKCS #8 format
          * @return this builder
-         * @throws IllegalArgumentException if a file cannot be read or parsed
+         * @throws IllegalArgumentException if a file cannot be read or parsed, or the key does not match the certificate
          */
         public Builder tls(Path chain, Path key) {
-            return tls(() -> SslContextBuilder.forServer(chain.toFile(), key.toFile()));
+            tls = Optional.of(ReloadingTls.ofFiles(chain, key));
+            return this;
         }
 
         /**
          * Enables HTTPS with a certificate from a key manager. The default is plain HTTP.
          *
-         * @param keys an initialized factory that provides the certificate chain and the private key
+         * @param keys returns an initialized factory with the certificate chain and the private key. It is called for each
+         *     new connection, must not block, and should return the same object until the certificate is renewed
          * @param parameters the protocols and cipher suites to enable, if set; all other parameters are ignored
          * @return this builder
          * @throws IllegalArgumentException if the keys cannot be used
          */
-        public Builder tls(KeyManagerFactory keys, SSLParameters parameters) {
-            String[] ciphers = parameters.getCipherSuites();
-            return tls(() -> SslContextBuilder.forServer(keys)
-                    .protocols(parameters.getProtocols())
-                    .ciphers(ciphers == null ? null : List.of(ciphers)));
-        }
-
-        private Builder tls(Supplier<SslContextBuilder> context) {
-            try {
-                tls = Optional.of(context.get().sslProvider(SslProvider.JDK).build());
-                return this;
-            } catch (SSLException | IllegalArgumentException e) {
-                throw new IllegalArgumentException(
-                        "the files for TLS cannot be read (" + e.getMessage()
-                                + "): provide a certificate chain and its private key",
-                        e);
-            }
+        public Builder tls(Supplier<KeyManagerFactory> keys, SSLParameters parameters) {
+            tls = Optional.of(ReloadingTls.ofKeys(keys, parameters));
+            return this;
         }
 
         /**

@@ -5,6 +5,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
@@ -66,7 +67,11 @@ public final class KingCobraHttpServer implements SmartLifecycle {
                 SslBundle bundle = bundles.getObject().getBundle(name);
                 SSLParameters parameters = new SSLParameters(
                         bundle.getOptions().getCiphers(), bundle.getOptions().getEnabledProtocols());
-                return gateway.tls(bundle.getManagers().getKeyManagerFactory(), parameters);
+                var keys = new AtomicReference<>(bundle.getManagers().getKeyManagerFactory());
+                bundles.getObject()
+                        .addBundleUpdateHandler(
+                                name, renewed -> keys.set(renewed.getManagers().getKeyManagerFactory()));
+                return gateway.tls(keys::get, parameters);
             });
         }
         return SetupException.checked(
