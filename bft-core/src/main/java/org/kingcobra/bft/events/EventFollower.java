@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Answer;
@@ -120,7 +121,12 @@ public final class EventFollower<E> implements AutoCloseable {
     private boolean hasSubscribed;
     private boolean isClosed;
 
-    private EventFollower(Client client, String service, UnaryOperator<String> topicOfName, List<EventType<E>> types) {
+    private EventFollower(
+            Client client,
+            String service,
+            UnaryOperator<String> topicOfName,
+            List<EventType<E>> types,
+            List<String> interfaces) {
         this.client = client;
         this.service = service;
         dueNanos = nanoTime();
@@ -128,7 +134,9 @@ public final class EventFollower<E> implements AutoCloseable {
         query = new ReadEvents(
                 Start.POSITION,
                 Position.START,
-                typesByName.keySet().stream().map(topicOfName).toList(),
+                Stream.concat(typesByName.keySet().stream(), interfaces.stream().map(ReadEvents::casesOf))
+                        .map(topicOfName)
+                        .toList(),
                 typesByName.values().stream()
                         .map(type -> type.codec().map(RecordCodec::hashes).orElse(ByteString.EMPTY))
                         .toList());
@@ -143,8 +151,8 @@ public final class EventFollower<E> implements AutoCloseable {
      * @param service the name of the publishing service, such as {@code inventory}
      * @param types the event classes to read; a sealed interface selects all its implementations
      * @return a follower at {@link EventPosition#START}, which the caller must close
-     * @throws IllegalArgumentException unless the types amount to between 1 and 256 classes that the library can
-     *     serialize
+     * @throws IllegalArgumentException unless the types amount to between 1 and 256 classes and interfaces that the
+     *     library can serialize
      */
     @SafeVarargs
     @SuppressWarnings("varargs") // The other method only reads the array.
@@ -162,16 +170,13 @@ public final class EventFollower<E> implements AutoCloseable {
      *     subject
      * @param types the event classes to read; a sealed interface selects all its implementations
      * @return a follower at {@link EventPosition#START}, which the caller must close
-     * @throws IllegalArgumentException unless the types amount to between 1 and 256 classes that the library can
-     *     serialize
+     * @throws IllegalArgumentException unless the types amount to between 1 and 256 classes and interfaces that the
+     *     library can serialize
      */
     @SafeVarargs
+    @SuppressWarnings("varargs") // The array is only copied.
     public static <E> EventFollower<E> of(Client client, String service, String subject, Class<? extends E>... types) {
-        List<EventType<E>> cases = new ArrayList<>();
-        for (Class<? extends E> type : types) {
-            addCases(type, cases);
-        }
-        return new EventFollower<>(client, service, about(subject), cases);
+        return ofClasses(client, service, about(subject), List.of(types));
     }
 
     /**
@@ -186,16 +191,25 @@ public final class EventFollower<E> implements AutoCloseable {
      * @param service the name of the publishing service, such as {@code inventory}
      * @param types the event classes to read; a sealed interface selects all its implementations
      * @return a follower at {@link EventPosition#START}, which the caller must close
-     * @throws IllegalArgumentException unless the types amount to between 1 and 256 classes that the library can
-     *     serialize
+     * @throws IllegalArgumentException unless the types amount to between 1 and 256 classes and interfaces that the
+     *     library can serialize
      */
     @SafeVarargs
+    @SuppressWarnings("varargs") // The array is only copied.
     public static <E> EventFollower<E> ofAllSubjects(Client client, String service, Class<? extends E>... types) {
+        return ofClasses(client, service, ReadEvents::allSubjectsOf, List.of(types));
+    }
+
+    /** The service resolves each interface too, because it may have cases that this program lacks. */
+    private static <E> EventFollower<E> ofClasses(
+            Client client, String service, UnaryOperator<String> topicOfName, List<Class<? extends E>> types) {
         List<EventType<E>> cases = new ArrayList<>();
-        for (Class<? extends E> type : types) {
-            addCases(type, cases);
-        }
-        return new EventFollower<>(client, service, ReadEvents::allSubjectsOf, cases);
+        types.forEach(type -> addCases(type, cases));
+        List<String> interfaces = types.stream()
+                .filter(Class::isInterface)
+                .map(Class::getSimpleName)
+                .toList();
+        return new EventFollower<>(client, service, topicOfName, cases, interfaces);
     }
 
     private static UnaryOperator<String> about(String subject) {
@@ -230,7 +244,7 @@ public final class EventFollower<E> implements AutoCloseable {
      * @throws IllegalArgumentException unless there are between 1 and 256 names
      */
     public static EventFollower<ByteString> ofBytes(Client client, String service, String subject, List<String> names) {
-        return new EventFollower<>(client, service, about(subject), undecoded(names));
+        return new EventFollower<>(client, service, about(subject), undecoded(names), List.of());
     }
 
     /**
@@ -243,7 +257,7 @@ public final class EventFollower<E> implements AutoCloseable {
      * @throws IllegalArgumentException unless there are between 1 and 256 names
      */
     public static EventFollower<ByteString> ofBytesOfAllSubjects(Client client, String service, List<String> names) {
-        return new EventFollower<>(client, service, ReadEvents::allSubjectsOf, undecoded(names));
+        return new EventFollower<>(client, service, ReadEvents::allSubjectsOf, undecoded(names), List.of());
     }
 
     private static List<EventType<ByteString>> undecoded(List<String> names) {
@@ -294,8 +308,8 @@ public final class EventFollower<E> implements AutoCloseable {
      *     if it defines a type differently; or if the client may not read the events
      * @throws ClientException if the client has failed permanently: it is closed or not permitted, or its embedded
      *     group has stopped
-     * @throws IllegalStateException if the follower is closed, or an event cannot be deserialized into this program's
-     *     classes
+     * @throws UnreadableEventException if this program's classes cannot represent the next event
+     * @throws IllegalStateException if the follower is closed
      * @throws InterruptedException if the thread is interrupted
      */
     public EventPage<E> next() throws InterruptedException {
@@ -316,8 +330,8 @@ public final class EventFollower<E> implements AutoCloseable {
      * @throws RefusedException for the same reasons as {@link #next()}
      * @throws ClientException if the client has failed permanently: it is closed or not permitted, or its embedded
      *     group has stopped
-     * @throws IllegalStateException if the follower is closed, or an event cannot be deserialized into this program's
-     *     classes
+     * @throws UnreadableEventException if this program's classes cannot represent the next event
+     * @throws IllegalStateException if the follower is closed
      * @throws InterruptedException if the thread is interrupted
      */
     public Optional<EventPage<E>> poll(Duration timeout) throws InterruptedException {
@@ -383,7 +397,7 @@ public final class EventFollower<E> implements AutoCloseable {
     private void subscribe() {
         hasSubscribed = true;
         try {
-            for (String topic : query.topics()) {
+            for (String topic : query.topics().subList(0, typesByName.size())) {
                 subscriptions.add(client.subscribe(topic, event -> pushes.offer(true), gap -> pushes.offer(true)));
             }
         } catch (IllegalArgumentException | IllegalStateException e) {
@@ -443,15 +457,23 @@ public final class EventFollower<E> implements AutoCloseable {
     /** Moves to the end of a page, and returns the page unless it brings nothing new. */
     private Optional<EventPage<E>> advance(Reply reply) {
         ReadEvents.Page page = pageOf(reply);
-        List<EventPage.Event<E>> events =
-                page.events().stream().map(this::decode).toList();
-        boolean isNew = !hasReadSinceSeek || !page.position().equals(query.after());
-        boolean isCaughtUp = page.outcome() == Outcome.CAUGHT_UP;
-        query = new ReadEvents(Start.POSITION, page.position(), query.topics(), query.hashes());
+        List<EventPage.Event<E>> events = new ArrayList<>();
+        Position end = page.position();
+        try {
+            page.events().forEach(event -> events.add(decode(event)));
+        } catch (UnreadableEventException e) {
+            if (events.isEmpty()) {
+                throw e;
+            }
+            end = page.events().get(events.size() - 1).position(); // The next read begins with the unreadable event.
+        }
+        boolean isNew = !hasReadSinceSeek || !end.equals(query.after());
+        boolean isCaughtUp = page.outcome() == Outcome.CAUGHT_UP && end.equals(page.position());
+        query = new ReadEvents(Start.POSITION, end, query.topics(), query.hashes());
         hasReadSinceSeek = true;
         long pauseNanos = readsAllSubjects() ? ALL_SUBJECTS_PAUSE_NANOS : PAUSE_NANOS;
         dueNanos = nanoTime() + (isCaughtUp ? pauseNanos : 0);
-        return isNew ? Optional.of(new EventPage<>(events, positionOf(page.position()), isCaughtUp)) : Optional.empty();
+        return isNew ? Optional.of(new EventPage<>(events, positionOf(end), isCaughtUp)) : Optional.empty();
     }
 
     private ReadEvents.Page pageOf(Reply reply) {
@@ -477,19 +499,29 @@ public final class EventFollower<E> implements AutoCloseable {
                     service,
                     page.outcome() == Outcome.BEYOND_RETENTION ? Reason.BEYOND_RETENTION : Reason.OTHER_HISTORY,
                     positionOf(query.after()),
-                    positionOf(page.position()));
+                    positionOf(page.position()),
+                    page.recovered().map(EventFollower::positionOf));
         }
         return page;
     }
 
     private EventPage.Event<E> decode(ReadEvents.Event event) {
-        EventType<E> type = requireNonNull(typesByName.get(ReadEvents.nameOf(event.topic())));
-        return new EventPage.Event<>(
-                positionOf(event.position()),
-                Instant.EPOCH.plus(event.timeMicros(), ChronoUnit.MICROS),
-                type.name(),
-                ReadEvents.subjectOf(event.topic()),
-                type.decoder().apply(event.body()));
+        String name = ReadEvents.nameOf(event.topic());
+        EventPosition position = positionOf(event.position());
+        EventType<E> type = typesByName.get(name);
+        if (type == null) {
+            throw new UnreadableEventException(service, name, position, null);
+        }
+        try {
+            return new EventPage.Event<>(
+                    position,
+                    Instant.EPOCH.plus(event.timeMicros(), ChronoUnit.MICROS),
+                    name,
+                    ReadEvents.subjectOf(event.topic()),
+                    type.decoder().apply(event.body()));
+        } catch (IllegalStateException e) {
+            throw new UnreadableEventException(service, name, position, e);
+        }
     }
 
     private static EventPosition positionOf(Position position) {

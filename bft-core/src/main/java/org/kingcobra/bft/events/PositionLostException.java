@@ -1,11 +1,12 @@
 package org.kingcobra.bft.events;
 
+import java.util.Optional;
 import org.apiguardian.api.API;
 
 /**
  * Thrown when an {@link EventFollower} cannot continue, because the service no longer has the events that follow its
  * position. Every read fails until the application seeks to another position. Either rebuild your derived data from the
- * service's state, or accept the loss and call {@link EventFollower#seekToOldest()}.
+ * service's state, or accept the loss and resume at {@link #oldest()} or {@link #recovered()}.
  */
 @API(status = API.Status.STABLE)
 public final class PositionLostException extends RuntimeException {
@@ -23,17 +24,26 @@ public final class PositionLostException extends RuntimeException {
 
     private final Reason reason;
     private final transient EventPosition oldest;
+    private final transient Optional<EventPosition> recovered;
 
-    PositionLostException(String service, Reason reason, EventPosition position, EventPosition oldest) {
-        super(
-                (reason == Reason.BEYOND_RETENTION
-                                ? service + " no longer retains the events " + (position.number() + 1) + " to "
-                                        + oldest.number()
-                                : "the position " + position + " is not in the history of " + service
-                                        + ", as happens after a recovery from an older backup")
-                        + ": rebuild the follower's data from the service's state, or accept the loss and seek the oldest event");
+    PositionLostException(
+            String service,
+            Reason reason,
+            EventPosition position,
+            EventPosition oldest,
+            Optional<EventPosition> recovered) {
+        super((reason == Reason.BEYOND_RETENTION
+                        ? service + " no longer retains the events " + (position.number() + 1) + " to "
+                                + oldest.number()
+                        : "the position " + position + " is not in the history of " + service
+                                + ", as happens after a recovery from an older backup")
+                + ": rebuild the follower's data from the service's state, or accept the loss and seek "
+                + recovered
+                        .map(kept -> kept + ", where the backup ends")
+                        .orElse(reason == Reason.BEYOND_RETENTION ? "the oldest event" : "the newest event"));
         this.reason = reason;
         this.oldest = oldest;
+        this.recovered = recovered;
     }
 
     /**
@@ -53,5 +63,16 @@ public final class PositionLostException extends RuntimeException {
      */
     public EventPosition oldest() {
         return oldest;
+    }
+
+    /**
+     * Returns the position of the last event that the group's latest recovery has kept. A follower that resumes there
+     * gets exactly the events since that recovery. Its data still contains the effects of the lost events.
+     *
+     * @return empty unless the reason is {@link Reason#OTHER_HISTORY}, and the group was recovered from a backup that
+     *     ends before the follower's position
+     */
+    public Optional<EventPosition> recovered() {
+        return recovered;
     }
 }

@@ -2,6 +2,8 @@ package org.kingcobra.bft.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -9,11 +11,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.schema.Since;
 
 /** The rules by which one typed service chooses the readers of its events. */
 final class EventGuards {
@@ -21,6 +25,9 @@ final class EventGuards {
 
     /** By the event's name, then by the first version that has the guard. */
     private final Map<String, NavigableMap<Integer, BiPredicate<String, Requester>>> guards = new TreeMap<>();
+
+    /** By the event's name: the sealed interfaces that it implements, each with its first version. */
+    private final Table<String, String, Integer> interfaces = TreeBasedTable.create();
 
     EventGuards(ServiceState state) {
         this.state = state;
@@ -33,6 +40,27 @@ final class EventGuards {
                 event.name(),
                 event.since());
         state.settings().set("guard of " + event.name(), event.since(), true);
+    }
+
+    /** Lets the followers of each sealed interface above a class read an event. */
+    void addInterfaces(String event, Class<?> type, int earliest) {
+        for (Class<?> parent : type.getInterfaces()) {
+            if (parent.isSealed()) {
+                Since mark = parent.getAnnotation(Since.class);
+                int since = mark == null ? earliest : Math.max(earliest, mark.value());
+                interfaces.row(event).merge(parent.getSimpleName(), since, Math::min);
+                addInterfaces(event, parent, since);
+            }
+        }
+    }
+
+    /** The interfaces determine the pages of retained events, so all releases of a version must have the same. */
+    void pinInterfaces(int retainedSince, IntConsumer onVersion) {
+        for (Table.Cell<String, String, Integer> each : interfaces.cellSet()) {
+            String name = each.getRowKey() + " implements " + each.getColumnKey();
+            state.settings().set(name, Math.max(retainedSince, each.getValue()), true);
+            onVersion.accept(each.getValue());
+        }
     }
 
     boolean isGuarded(String topic) {
@@ -54,9 +82,7 @@ final class EventGuards {
         Set<String> named = new TreeSet<>(query.topics());
         return topic -> {
             try {
-                return named.contains(topic)
-                        || (named.contains(ReadEvents.allSubjectsOf(ReadEvents.nameOf(topic)))
-                                && mayRead(reader, topic));
+                return named.contains(topic) || (matchesWildcard(named, topic) && mayRead(reader, topic));
             } catch (RefusedException e) {
                 if (!e.is(CoreStatus.REFUSED) && !e.is(CoreStatus.NOT_A_READER)) {
                     throw e;
@@ -64,6 +90,17 @@ final class EventGuards {
                 return false;
             }
         };
+    }
+
+    private boolean matchesWildcard(Set<String> named, String topic) {
+        String name = ReadEvents.nameOf(topic);
+        return named.contains(ReadEvents.allSubjectsOf(name))
+                || (interfaces.containsRow(name)
+                        && interfaces.row(name).entrySet().stream()
+                                .filter(parent -> parent.getValue() <= state.version())
+                                .map(parent -> ReadEvents.casesOf(parent.getKey()))
+                                .anyMatch(cases -> named.contains(ReadEvents.allSubjectsOf(cases))
+                                        || named.contains(cases + topic.substring(name.length()))));
     }
 
     private Optional<BiPredicate<String, Requester>> guardOf(String topic) {

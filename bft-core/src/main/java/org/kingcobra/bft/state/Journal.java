@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,7 @@ public final class Journal {
     private final WriteChecksum writes = new WriteChecksum();
     private final WorkMeter work = new WorkMeter();
     private final StorageBudget storage = new StorageBudget();
+    private LongSupplier idFloor = () -> 0;
     private int changes;
     private long epoch;
     private long committedEpoch;
@@ -90,6 +92,16 @@ public final class Journal {
     /** The budget that the services among these collections share. */
     public StorageBudget storage() {
         return storage;
+    }
+
+    /** Lets queries, which have no context, see {@link org.kingcobra.bft.Context#idFloor}. Only the executor calls this. */
+    public void followIdFloor(LongSupplier ofGroup) {
+        idFloor = ofGroup;
+    }
+
+    /** The group's {@link org.kingcobra.bft.Context#idFloor}, which is 0 at first and rises with each recovery. */
+    public long idFloor() {
+        return idFloor.getAsLong();
     }
 
     /** The size of a page of these collections. */

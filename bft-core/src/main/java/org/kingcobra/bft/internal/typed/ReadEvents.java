@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The query for one page of a service's retained events. It names topics as a subscription does, so it reaches no event that
@@ -43,8 +44,14 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
      * The answer. A page with {@link Outcome#MORE} does not depend on later events, so replicas agree on it under load.
      *
      * @param position the last event that was examined. Without a page, it is the position before the oldest retained event
+     * @param recovered with {@link Outcome#OTHER_HISTORY}: the last event that the latest recovery kept, if the query's
+     *     position is later
      */
-    public record Page(Outcome outcome, List<Event> events, Position position) {}
+    public record Page(Outcome outcome, List<Event> events, Position position, Optional<Position> recovered) {
+        public Page(Outcome outcome, List<Event> events, Position position) {
+            this(outcome, events, position, Optional.empty());
+        }
+    }
 
     public ReadEvents {
         checkArgument(
@@ -65,6 +72,11 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
     /** The topic that stands for all subjects of a type. No event has it, because an empty subject gets no slash. */
     public static String allSubjectsOf(String name) {
         return name + "/";
+    }
+
+    /** In a topic, this name stands for all events that implement a sealed interface. No class has such a name. */
+    public static String casesOf(String sealedInterface) {
+        return sealedInterface + ".*";
     }
 
     public static boolean isForAllSubjects(String topic) {

@@ -272,6 +272,9 @@ class FollowEventsIT {
             assertEquals(
                     PositionLostException.Reason.OTHER_HISTORY,
                     assertThrows(PositionLostException.class, follower::next).reason());
+            assertEquals(
+                    Optional.of(seen.get(0).position()),
+                    assertThrows(PositionLostException.class, follower::next).recovered());
             follower.seek(seen.get(0).position());
             assertEquals(List.of("other"), texts(follower.next()));
         }

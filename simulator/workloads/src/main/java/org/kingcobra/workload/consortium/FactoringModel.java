@@ -324,6 +324,7 @@ final class FactoringModel {
 
     /** On a recovery: continue ids from its time, so that none from a dropped batch is given out again. */
     void recovered(long clockMicros) {
+        events.recovered();
         lastId.set(clockMicros);
         timers.continueAbove(clockMicros);
     }

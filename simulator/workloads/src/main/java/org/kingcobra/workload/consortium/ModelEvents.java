@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
@@ -26,10 +27,16 @@ final class ModelEvents {
     private final ModelJournal journal;
     private final List<ReadEvents.Event> all = new ArrayList<>();
     private final ModelJournal.Cell<Integer> dropped;
+    private final ModelJournal.Cell<Optional<ReadEvents.Position>> recovered;
 
     ModelEvents(ModelJournal journal) {
         this.journal = journal;
         this.dropped = journal.cell(0);
+        this.recovered = journal.cell(Optional.empty());
+    }
+
+    void recovered() {
+        recovered.set(Optional.of(position(all.size())));
     }
 
     /** All events since the founding, retained or not. */
@@ -121,7 +128,11 @@ final class ModelEvents {
             return new ReadEvents.Page(ReadEvents.Outcome.BEYOND_RETENTION, List.of(), oldest);
         } else if (after.number() > all.size()
                 || !position((int) after.number()).equals(after)) {
-            return new ReadEvents.Page(ReadEvents.Outcome.OTHER_HISTORY, List.of(), oldest);
+            return new ReadEvents.Page(
+                    ReadEvents.Outcome.OTHER_HISTORY,
+                    List.of(),
+                    oldest,
+                    recovered.get().filter(kept -> kept.number() < after.number()));
         }
         List<ReadEvents.Event> found = new ArrayList<>();
         int bytes = 0;
