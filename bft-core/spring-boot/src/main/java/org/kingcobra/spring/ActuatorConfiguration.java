@@ -1,5 +1,6 @@
 package org.kingcobra.spring;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ReplicaServer;
@@ -112,6 +113,20 @@ final class ActuatorConfiguration {
                 new ClientMeters(client, probe).bindTo(registry);
                 replicas.ifAvailable(
                         local -> local.metrics().forEach(replica -> new ReplicaMeters(replica).bindTo(registry)));
+            };
+        }
+
+        @Bean
+        @Lazy
+        MeterBinder kingcobraProjectionMeters(Projections projections) {
+            return registry -> {
+                for (String name : projections.names()) {
+                    Gauge.builder("kingcobra.projection.lag", () -> projections.lagEvents(name))
+                            .description("The events of the service after the projection's stored position")
+                            .baseUnit("events")
+                            .tag("projection", name)
+                            .register(registry);
+                }
             };
         }
     }

@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
-import org.kingcobra.bft.events.EventPosition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
@@ -36,19 +35,17 @@ final class PositionRow {
     }
 
     /** The first call creates a missing table and row. If another instance is faster at that, it fails and can be repeated. */
-    String read() {
+    String read(String initial) {
         if (!hasExisted && selectOrCreateTable().isEmpty()) {
-            transactions.executeWithoutResult(unused -> sql.update(
-                    "insert into kingcobra_projection (name, event_position) values (?, ?)",
-                    name,
-                    EventPosition.START.toString()));
-            LOG.info("The projection {} has no stored position, so it begins with the first event", name);
+            transactions.executeWithoutResult(unused ->
+                    sql.update("insert into kingcobra_projection (name, event_position) values (?, ?)", name, initial));
+            LOG.info("The projection {} has no stored position, so it begins at {}", name, initial);
         }
         hasExisted = true;
         return inTransaction(this::select)
                 .orElseThrow(
                         () -> new IllegalStateException(
-                                "its row in kingcobra_projection is gone: restore the row, or empty the projection's tables and restart"));
+                                "its row in kingcobra_projection is gone: restore the row before a restart, which would begin the projection again"));
     }
 
     private Optional<String> selectOrCreateTable() {

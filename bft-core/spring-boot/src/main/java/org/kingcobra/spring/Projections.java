@@ -127,6 +127,20 @@ final class Projections implements SmartLifecycle {
         return PHASE;
     }
 
+    List<String> names() {
+        return projections.stream().map(SqlProjection::name).toList();
+    }
+
+    /** The lag of one projection in events, or NaN if it is unknown. */
+    double lagEvents(String name) {
+        return projectors.stream()
+                .filter(projector -> projector.name().equals(name))
+                .flatMapToLong(projector -> projector.lagEvents().stream())
+                .asDoubleStream()
+                .findFirst()
+                .orElse(Double.NaN);
+    }
+
     /** It is UP while every projection is. */
     HealthReport health() {
         Map<String, Object> details = new TreeMap<>();

@@ -5,12 +5,14 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.events.EventPosition;
 import org.kingcobra.bft.events.EventsUnavailableException;
 import org.kingcobra.bft.events.PositionLostException;
+import org.kingcobra.bft.events.UnreadableEventException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,13 +22,18 @@ import org.slf4j.LoggerFactory;
  * <p>Only the database knows the position, so every step begins by reading it. That one rule covers a rollback, a commit whose
  * outcome is unknown, a second instance and a restored database. The position's hash reveals the database of another group.
  *
+ * <p>After a page has failed, its events get a transaction each. The stored position then lies directly before the event
+ * that fails, even if only its commit does, and an operator can skip exactly that event.
+ *
  * <p>One thread makes the steps, and any thread may ask for the health.
  */
 final class Projector<E> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Projector.class);
 
-    /** An operator stores this as the position to accept the loss of events. */
+    // These words can stand in place of a stored position.
     private static final String OLDEST = "oldest";
+    private static final String NEWEST = "newest";
+    private static final String LOAD = "load";
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
     private static final Duration STUCK_AFTER = Duration.ofSeconds(60);
@@ -35,15 +42,20 @@ final class Projector<E> implements AutoCloseable {
     private final PositionRow row;
     private final EventFollower<E> follower;
 
+    /** Reads only the end of the stream, for the lag. */
+    private final EventFollower<E> end;
+
     /** The position from which the follower reads next. */
     private Optional<String> followed = Optional.empty();
 
     private Optional<EventPage.Event<E>> handling = Optional.empty();
+    private boolean isIsolating;
     private boolean hasPageSinceSeek;
     private boolean hasLogged;
 
     private volatile String stored = "unknown";
     private volatile boolean isCaughtUp;
+    private volatile OptionalLong lagEvents = OptionalLong.empty();
     private volatile Optional<String> problem = Optional.of("the group has not confirmed the position yet");
     private volatile long activeNanos = System.nanoTime();
 
@@ -51,6 +63,8 @@ final class Projector<E> implements AutoCloseable {
         this.projection = projection;
         row = new PositionRow(projection.name(), database);
         follower = projection.follow(client);
+        end = projection.follow(client);
+        end.seekToNewest();
     }
 
     String name() {
@@ -63,21 +77,27 @@ final class Projector<E> implements AutoCloseable {
         activeNanos = System.nanoTime();
         try {
             projectPage();
+            measureLag(Duration.ZERO);
             return true;
         } catch (RuntimeException | Error e) {
             fail(e);
+            if (e instanceof PositionLostException || e instanceof EventsUnavailableException) {
+                lagEvents = OptionalLong.empty();
+            } else {
+                measureLag(POLL_TIMEOUT);
+            }
             return false;
         }
     }
 
     private void projectPage() throws InterruptedException {
-        String from = row.read();
+        String from = row.read(projection.initialLoad().isPresent() ? LOAD : EventPosition.START.toString());
         stored = from;
         if (!followed.equals(Optional.of(from))) {
-            if (from.equals(OLDEST)) {
-                follower.seekToOldest();
-            } else {
-                follower.seek(EventPosition.parse(from));
+            switch (from) {
+                case OLDEST -> follower.seekToOldest();
+                case NEWEST, LOAD -> follower.seekToNewest();
+                default -> follower.seek(EventPosition.parse(from));
             }
             followed = Optional.of(from);
             hasPageSinceSeek = false;
@@ -86,12 +106,22 @@ final class Projector<E> implements AutoCloseable {
         if (page == null) {
             return;
         }
-        String to = page.position().toString();
-        followed = Optional.of(to);
+        followed = Optional.of(page.position().toString());
         hasPageSinceSeek = true;
-        if (to.equals(from) || row.advance(from, to, () -> page.events().forEach(this::handle))) {
-            stored = to;
+        if (from.equals(LOAD)) {
+            isCaughtUp = false;
+            commit(
+                    page.position(),
+                    projection
+                            .initialLoad()
+                            .orElseThrow(
+                                    () -> new IllegalStateException(
+                                            "the stored position asks for an initial load, but this release has none: call withInitialLoad")));
+            followed = Optional.empty(); // The page after a seek shows whether events came during the load.
+        } else if (write(page)) {
             isCaughtUp = page.isCaughtUp();
+        } else {
+            followed = Optional.empty();
         }
         problem = Optional.empty();
         if (hasLogged) {
@@ -100,11 +130,53 @@ final class Projector<E> implements AutoCloseable {
         }
     }
 
+    /** Returns false if another instance or an operator has moved the position. */
+    private boolean write(EventPage<E> page) {
+        if (!isIsolating) {
+            return commit(page.position(), () -> page.events().forEach(this::handle));
+        }
+        for (EventPage.Event<E> event : page.events()) {
+            if (!commit(event.position(), () -> handle(event))) {
+                return false;
+            }
+        }
+        isIsolating = false;
+        return commit(page.position(), () -> {});
+    }
+
+    private boolean commit(EventPosition position, Runnable writes) {
+        String to = position.toString();
+        boolean isStored = to.equals(stored) || row.advance(stored, to, writes);
+        handling = Optional.empty();
+        if (isStored) {
+            stored = to;
+        }
+        return isStored;
+    }
+
     private void handle(EventPage.Event<E> event) {
         handling = Optional.of(event);
         projection.handle(event);
-        handling = Optional.empty();
         activeNanos = System.nanoTime();
+    }
+
+    /** A read that outlasts the timeout counts in a later step, so the measurement does not slow a catch-up. */
+    @SuppressWarnings("IllegalCatch") // Whatever fails here also fails a step, which reports it.
+    private void measureLag(Duration timeout) throws InterruptedException {
+        if (isCaughtUp) {
+            end.seekToNewest();
+            lagEvents = OptionalLong.of(0);
+            return;
+        }
+        try {
+            long projected = EventPosition.parse(stored).number();
+            end.poll(timeout).ifPresent(page -> {
+                end.seekToNewest();
+                lagEvents = OptionalLong.of(Math.max(0, page.position().number() - projected));
+            });
+        } catch (RuntimeException e) {
+            lagEvents = OptionalLong.empty();
+        }
     }
 
     private void fail(Throwable failure) {
@@ -115,6 +187,7 @@ final class Projector<E> implements AutoCloseable {
         }
         problem = found;
         isCaughtUp = false;
+        isIsolating |= handling.isPresent();
         handling = Optional.empty();
         if (hasPageSinceSeek) {
             // Only a page clears the problem, and a seek brings one even without events.
@@ -125,35 +198,64 @@ final class Projector<E> implements AutoCloseable {
     private String describe(Throwable failure) {
         if (failure instanceof EventsUnavailableException) {
             return "the group does not answer: check its health";
+        } else if (failure instanceof PositionLostException lost) {
+            return describeLoss(lost);
+        } else if (failure instanceof UnreadableEventException unreadable) {
+            return unreadable.getMessage() + ". To skip this event permanently instead, run: "
+                    + moveTo(unreadable.position());
         }
-        if (!(failure instanceof PositionLostException lost)) {
-            return handling.map(event -> "the handler failed on event "
-                                    + event.position().number() + " (" + event.name() + "): ")
-                            .orElse("")
-                    + Throwables.getRootCause(failure);
+        String cause = Throwables.getRootCause(failure).toString();
+        return handling.map(event -> "the transaction failed on event "
+                        + event.position().number() + " (" + event.name() + "): " + cause
+                        + (isIsolating
+                                ? ". Fix the cause, or skip this event permanently with: " + moveTo(event.position())
+                                : ""))
+                .orElse(cause);
+    }
+
+    /** No advice deletes rows. Even a complete stream may be that of the wrong group, or be younger than the rows. */
+    private String describeLoss(PositionLostException lost) {
+        String rebuild = projection.initialLoad().isPresent() || lost.oldest().equals(EventPosition.START)
+                ? "project into new tables under a new name"
+                : "project into new tables under a new name with an initial load";
+        if (lost.reason() == PositionLostException.Reason.BEYOND_RETENTION) {
+            return "the service no longer retains the events after the stored position " + stored
+                    + ". Restore a newer backup of the database, or " + rebuild + ", or accept the gap with: "
+                    + moveTo(OLDEST);
         }
-        String reset =
-                "update kingcobra_projection set event_position = '" + OLDEST + "' where name = '" + name() + "'";
-        return switch (lost.reason()) {
-            case BEYOND_RETENTION ->
-                "the service no longer retains the events after the stored position " + stored
-                        + ". Restore a newer backup of the database, or accept the gap with: " + reset;
-            case OTHER_HISTORY ->
-                "the stored position " + stored
-                        + " belongs to another group or service, or the group was recovered from"
-                        + " an older backup. Connect the right database, or empty the projection's tables and run: "
-                        + reset;
-        };
+        String resume = lost.recovered()
+                .map(kept -> "correct those of the lost events after event " + kept.number() + ", and resume with: "
+                        + moveTo(kept))
+                .orElse("and skip all events that this group has published so far with: " + moveTo(NEWEST));
+        return "the stored position " + stored + " belongs to another group or service, or the group was recovered from"
+                + " an older backup. Connect the right database, or " + rebuild + ". Otherwise keep the rows, "
+                + resume;
+    }
+
+    /** The statement has no effect if it is run twice, or after the projection has continued. */
+    private String moveTo(Object position) {
+        return "update kingcobra_projection set event_position = '" + position + "' where name = '" + name()
+                + "' and event_position = '" + stored + "'";
+    }
+
+    private boolean isStuck() {
+        return System.nanoTime() - activeNanos > STUCK_AFTER.toNanos();
+    }
+
+    /** The number of the service's events, of all types, after the stored position; empty if it is unknown. */
+    OptionalLong lagEvents() {
+        return isStuck() ? OptionalLong.empty() : lagEvents;
     }
 
     HealthReport health() {
-        Optional<String> found = System.nanoTime() - activeNanos > STUCK_AFTER.toNanos()
-                ? Optional.of("the handler or the database has not returned for " + STUCK_AFTER.toSeconds()
-                        + " s: take a thread dump")
+        Optional<String> found = isStuck()
+                ? Optional.of("the handler, the initial load or the database has not returned for "
+                        + STUCK_AFTER.toSeconds() + " s: take a thread dump")
                 : problem;
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("position", stored);
         details.put("caughtUp", isCaughtUp);
+        lagEvents().ifPresent(events -> details.put("lagEvents", events));
         found.ifPresent(text -> details.put("problem", text));
         return new HealthReport(found.isEmpty() ? "UP" : "DOWN", details);
     }
@@ -161,5 +263,6 @@ final class Projector<E> implements AutoCloseable {
     @Override
     public void close() {
         follower.close();
+        end.close();
     }
 }

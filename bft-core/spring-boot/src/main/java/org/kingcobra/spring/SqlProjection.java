@@ -23,7 +23,7 @@ import org.springframework.transaction.PlatformTransactionManager;
  *
  * <p>The handler runs on one thread, in a Spring transaction that also stores the position in the table
  * {@code kingcobra_projection}. If anything fails, the transaction is rolled back and retried, and the health indicator
- * {@code kingcobraProjections} is DOWN meanwhile. No event is ever skipped. Several instances of the application may
+ * {@code kingcobraProjections} is DOWN meanwhile. Only an operator can skip an event. Several instances of the application may
  * run the same projection on one database.
  *
  * <p>Only the writes of that transaction happen exactly once. The handler itself can see an event again, so it should not
@@ -39,18 +39,21 @@ public final class SqlProjection<E> {
     private final Class<E> type;
     private final Consumer<EventPage.Event<E>> handler;
     private final Optional<Database> database;
+    private final Optional<Runnable> initialLoad;
 
     private SqlProjection(
             String name,
             String service,
             Class<E> type,
             Consumer<EventPage.Event<E>> handler,
-            Optional<Database> database) {
+            Optional<Database> database,
+            Optional<Runnable> initialLoad) {
         this.name = name;
         this.service = service;
         this.type = type;
         this.handler = handler;
         this.database = database;
+        this.initialLoad = initialLoad;
     }
 
     /**
@@ -59,7 +62,8 @@ public final class SqlProjection<E> {
      * @param name the key of its stored position: 1 to 100 lower-case letters, digits, hyphens and underscores. Under a new
      *     name, a projection begins again with the first event
      * @param service the name of the service's mount, such as {@code wallets}. The service must call {@code retainEvents}
-     * @param type the class of the events. A sealed interface stands for all its cases
+     * @param type the class of the events. A sealed interface stands for all its cases, and the projection stops at
+     *     a case that this release lacks
      * @param handler writes one event through {@code JdbcTemplate}, {@code JdbcClient} or anything else that joins the transaction
      * @throws IllegalArgumentException if the name has another form
      */
@@ -69,7 +73,7 @@ public final class SqlProjection<E> {
                 name.matches("[a-z0-9_-]{1,100}"),
                 "expected 1 to 100 lower-case letters, digits, hyphens and underscores as a projection's name, got '%s'",
                 name);
-        return new SqlProjection<>(name, service, type, handler, Optional.empty());
+        return new SqlProjection<>(name, service, type, handler, Optional.empty(), Optional.empty());
     }
 
     /**
@@ -79,7 +83,25 @@ public final class SqlProjection<E> {
      * @param transactions the JDBC or JPA transaction manager of that database
      */
     public SqlProjection<E> withDatabase(DataSource source, PlatformTransactionManager transactions) {
-        return new SqlProjection<>(name, service, type, handler, Optional.of(new Database(source, transactions)));
+        return new SqlProjection<>(
+                name, service, type, handler, Optional.of(new Database(source, transactions)), initialLoad);
+    }
+
+    /**
+     * A copy of this projection that begins with the service's current state instead of its first event. It notes the
+     * newest position, runs the load, and commits both in one transaction. That happens if the projection has no stored
+     * position, or if an operator sets the position to {@code load}.
+     *
+     * <p>The load may see changes whose events the handler receives afterwards, so the handler must be idempotent.
+     *
+     * @param load fills the projection's tables from the service's queries. If it throws, it is rolled back and retried
+     */
+    public SqlProjection<E> withInitialLoad(Runnable load) {
+        return new SqlProjection<>(name, service, type, handler, database, Optional.of(load));
+    }
+
+    Optional<Runnable> initialLoad() {
+        return initialLoad;
     }
 
     String name() {

@@ -1,19 +1,32 @@
 package org.kingcobra.spring;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.events.EventPosition;
+import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -117,10 +130,11 @@ class ProjectorTest {
     void twoInstancesShareThePosition() throws InterruptedException {
         Projector<?> first = projector(client, transactions);
         PositionRow slow = new PositionRow("added", new SqlProjection.Database(source, transactions));
-        String stale = slow.read();
+        String stale = slow.read(EventPosition.START.toString());
         assertProjects(first, 1, 2);
 
-        assertFalse(slow.advance(stale, slow.read(), () -> sql.update("insert into added values (1)")));
+        assertFalse(slow.advance(
+                stale, slow.read(EventPosition.START.toString()), () -> sql.update("insert into added values (1)")));
         add(client, 3, 3);
         assertProjects(projector(client, transactions), 1, 2, 3);
         assertProjects(first, 1, 2, 3);
@@ -132,8 +146,14 @@ class ProjectorTest {
         Client other = newGroup("another shop");
         add(other, 1, 3);
 
-        assertFails(projector(other, transactions), "belongs to another group");
+        Projector<?> projector = projector(other, transactions);
+        assertFails(projector, "belongs to another group");
         assertEquals(List.of(1, 2), rows());
+
+        sql.update(advisedStatement(projector));
+        assertProjects(projector, 1, 2);
+        add(other, 4, 4);
+        assertProjects(projector, 1, 2, 4);
     }
 
     @Test
@@ -146,6 +166,143 @@ class ProjectorTest {
 
         sql.update(remedy);
         assertProjects(projector, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
+    }
+
+    private static String advisedStatement(Projector<?> projector) {
+        String problem = String.valueOf(projector.health().details().get("problem"));
+        return problem.substring(problem.indexOf("update kingcobra_projection"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOperatorSkipsOnlyTheEventThatFails(boolean failsAtCommit) throws InterruptedException {
+        add(client, 3, 4);
+        failingAmount = failsAtCommit ? 0 : 2;
+        Projector<?> projector = projector(client, new DataSourceTransactionManager(source) {
+            @Override
+            protected void prepareForCommit(DefaultTransactionStatus status) {
+                assertFalse(rows().contains(2), "a deferred constraint");
+            }
+        });
+        assertFalse(projector.step());
+        assertFalse(projector.health().toString().contains("skip"));
+        assertFails(projector, "event 2 (Added)");
+        assertEquals(3L, projector.health().details().get("lagEvents"));
+        add(client, 5, 5);
+        assertFails(projector, "lagEvents=4");
+
+        String skip = advisedStatement(projector);
+        assertEquals(1, sql.update(skip));
+        assertProjects(projector, 1, 3, 4, 5);
+        assertEquals(0L, projector.health().details().get("lagEvents"));
+        assertEquals(0, sql.update(skip));
+    }
+
+    interface Old {
+        sealed interface Booking {}
+
+        record Paid() implements Booking {}
+    }
+
+    sealed interface Booking {}
+
+    record Paid() implements Booking {}
+
+    @Since(2)
+    record Refunded() implements Booking {}
+
+    private <E> Projector<E> ofEventNumbers(Client group, Class<E> type) {
+        return new Projector<>(
+                SqlProjection.of(
+                        "added",
+                        "till",
+                        type,
+                        event -> sql.update(
+                                "insert into added values (?)", event.position().number())),
+                group,
+                new SqlProjection.Database(source, transactions));
+    }
+
+    @Test
+    void anOldReleaseLeavesAnUnknownEventToTheNewOne() throws InterruptedException {
+        Client till = ServiceHarness.with(Services.mount("till", service -> {
+                    service.retainEvents(10, 1 << 20);
+                    service.event(Booking.class);
+                    service.command(Tally.Add.class, (add, call) -> {
+                        call.publish(add.amount() == 2 ? new Refunded() : new Paid());
+                        return 0L;
+                    });
+                    return service;
+                }))
+                .client("shop");
+        add(till, 1, 3);
+        Projector<?> old = ofEventNumbers(till, Old.Booking.class);
+        assertProjects(old, 1);
+        assertFails(old, "cannot read event 2 (Refunded)");
+
+        assertProjects(ofEventNumbers(till, Booking.class), 1, 2, 3);
+        assertProjects(old, 1, 2, 3);
+    }
+
+    @Test
+    void anInitialLoadIsAtomicAndMissesNoEventThatComesMeanwhile() throws InterruptedException {
+        add(client, 3, 11);
+        SqlProjection<Tally.Added> projection = SqlProjection.of(
+                        "added",
+                        "tally",
+                        Tally.Added.class,
+                        event -> sql.update(
+                                "insert into added values (?)", event.value().amount()))
+                .withInitialLoad(() -> {
+                    sql.update("insert into added values (?)", client.call(new Tally.Total()));
+                    assertEquals(0, failingAmount, "a bug");
+                    add(client, 12, 12);
+                });
+        var database = new SqlProjection.Database(source, transactions);
+        Projector<?> projector = new Projector<>(projection, client, database);
+        failingAmount = 1;
+        assertFails(projector, "a bug");
+        assertFails(projector(client, transactions), "call withInitialLoad");
+
+        failingAmount = 0;
+        assertProjects(projector, 66);
+        assertProjects(projector, 12, 66);
+        assertProjects(new Projector<>(projection, client, database), 12, 66);
+    }
+
+    /** On a real group, a step may end before its read does. */
+    private static void stepUntil(Projector<?> projector, String health) {
+        await().pollInSameThread().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            projector.step();
+            assertTrue(projector.health().toString().contains(health), projector.health()::toString);
+        });
+    }
+
+    @Test
+    @Tag("full")
+    void theAdviceAfterARecoveryKeepsAllRowsAndMissesNoNewEvent(@TempDir Path folder) throws Exception {
+        Mount tally = Services.mount(Tally::new);
+        try (ReplicaGroup lost = Replicas.embedded(1, tally)) {
+            Client shop = lost.client(Identities.generate());
+            Projector<?> projector = projector(shop, transactions);
+            add(shop, 1, 8);
+            stepUntil(projector, "position=8-");
+            add(shop, 9, 12);
+            Backups.take(lost, folder.resolve("backup"));
+            add(shop, 13, 14);
+            stepUntil(projector, "position=14-");
+        }
+        GroupOptions options = GroupOptions.in(folder.resolve("recovered"));
+        Backups.recover(folder.resolve("backup"), 1, options, tally);
+        try (ReplicaGroup recovered = Replicas.embedded(1, options, tally)) {
+            Client shop = recovered.client(Identities.generate());
+            Projector<?> projector = projector(shop, transactions);
+            stepUntil(projector, "lost events after event 12");
+            add(shop, 15, 17);
+            sql.update(advisedStatement(projector));
+            stepUntil(projector, "position=15-");
+        }
+        assertEquals(IntStream.rangeClosed(1, 17).boxed().toList(), rows());
     }
 
     @Test

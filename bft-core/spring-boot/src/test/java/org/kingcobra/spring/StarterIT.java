@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -30,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -56,6 +58,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.net.TlsCredential;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -71,6 +74,10 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundleRegistry;
+import org.springframework.boot.ssl.pem.PemSslStore;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -412,6 +419,7 @@ class StarterIT {
         JdbcTemplate sql = application.getBean(JdbcTemplate.class);
         assertEquals(7, application.getBean(Client.class).call(new Tally.Add(7)));
         awaitActuator(application, "health/kingcobraProjections", "503 ", "failed on event 1");
+        awaitActuator(application, "metrics/kingcobra.projection.lag?tag=projection:added", "'value':1.0");
 
         sql.execute("create table added (amount int)");
         awaitActuator(application, "health/kingcobraProjections", "200 ", "'position':'1-");
@@ -566,6 +574,20 @@ class StarterIT {
 
         assertContains("WRONG_TOKEN", send(add("https", application, "first")));
         assertEquals("200 '1'", send(add("https", application, "first").header("Authorization", "Bearer " + TOKEN)));
+
+        TlsCredential renewed = TlsCredential.issue(Digest.ZERO, Identities.generate(), Instant.EPOCH, Instant.now());
+        application
+                .getBean(SslBundleRegistry.class)
+                .updateBundle(
+                        "api",
+                        SslBundle.of(new PemSslStoreBundle(
+                                PemSslStore.of(List.of(renewed.certificate()), renewed.key()), null)));
+        SSLContext trusting = SSLContext.getInstance("TLS");
+        trusting.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
+        int port = application.getBean(KingCobraHttpServer.class).port();
+        try (SSLSocket socket = (SSLSocket) trusting.getSocketFactory().createSocket("127.0.0.1", port)) {
+            assertEquals(renewed.certificate(), socket.getSession().getPeerCertificates()[0]);
+        }
     }
 
     @ParameterizedTest
