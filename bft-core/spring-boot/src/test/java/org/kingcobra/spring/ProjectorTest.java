@@ -201,7 +201,7 @@ class ProjectorTest {
     interface Old {
         sealed interface Booking {}
 
-        record Paid() implements Booking {}
+        record Paid() implements Old.Booking {}
     }
 
     sealed interface Booking {}

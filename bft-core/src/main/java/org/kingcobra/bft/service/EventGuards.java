@@ -1,6 +1,7 @@
 package org.kingcobra.bft.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
@@ -57,9 +58,10 @@ final class EventGuards {
     /** The interfaces determine the pages of retained events, so all releases of a version must have the same. */
     void pinInterfaces(int retainedSince, IntConsumer onVersion) {
         for (Table.Cell<String, String, Integer> each : interfaces.cellSet()) {
+            int since = requireNonNull(each.getValue());
             String name = each.getRowKey() + " implements " + each.getColumnKey();
-            state.settings().set(name, Math.max(retainedSince, each.getValue()), true);
-            onVersion.accept(each.getValue());
+            state.settings().set(name, Math.max(retainedSince, since), true);
+            onVersion.accept(since);
         }
     }
 

@@ -27,7 +27,7 @@ class OldFollowerTest {
 
         sealed interface Booking {}
 
-        record Paid(Means means) implements Booking {}
+        record Paid(Old.Means means) implements Old.Booking {}
     }
 
     enum Means {
@@ -55,7 +55,7 @@ class OldFollowerTest {
         @Since(2)
         sealed interface Booking {}
 
-        record Paid(Old.Means means) implements Booking {}
+        record Paid(Old.Means means) implements Marked.Booking {}
     }
 
     private static Mount till(List<Class<?>> types) {
