@@ -63,6 +63,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param historyId the id of its history; empty while it waits with an empty folder
      * @param foreignPeers the replicas that last announced another history to it
      * @param distrustedPeers the replicas that it has seen misbehave since its start. That is testimony, and convicts nobody
+     * @param unreachablePeers the replicas that it hears from, but cannot reach at their recorded addresses
      * @param damagedFiles how many it has found and replaced since its start
      * @param historyMissingBatches the size of the newest hole in its history folder; 0 if it knows none
      * @param envelopes how many it has executed since its start
@@ -82,6 +83,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
             Optional<Digest> historyId,
             List<Integer> foreignPeers,
             List<Integer> distrustedPeers,
+            List<Integer> unreachablePeers,
             long damagedFiles,
             long historyMissingBatches,
             long envelopes,
@@ -94,6 +96,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             distrustedPeers = List.copyOf(distrustedPeers);
+            unreachablePeers = List.copyOf(unreachablePeers);
             services = List.copyOf(services);
             storage = ImmutableSortedMap.copyOf(storage);
             roundTrips = ImmutableSortedMap.copyOf(roundTrips);
@@ -132,6 +135,20 @@ public record GroupStatus(List<MemberStatus> replicas) {
     /** How many more replicas may fail: f, less the voters that are not ready. If it is negative, the group may stall. */
     public int faultsStillTolerated() {
         return size().f() - (int) voters().filter(member -> !member.isReady()).count();
+    }
+
+    /** The ids of the voters that hear from a replica, but cannot reach it at its recorded address. Up to f of them may be faulty. */
+    public List<Integer> votersThatCannotReach(int replicaId) {
+        return voters().filter(voter -> voter.report()
+                        .filter(report -> report.unreachablePeers().contains(replicaId))
+                        .isPresent())
+                .map(MemberStatus::id)
+                .toList();
+    }
+
+    /** Whether more than f voters, and so a correct one, cannot reach a running replica at its recorded address. */
+    public boolean isUnreachable(int replicaId) {
+        return votersThatCannotReach(replicaId).size() > size().f();
     }
 
     /** The first difference between the results of voters in one history; empty if their reports show none. */

@@ -136,6 +136,7 @@ public interface ReplicaMetrics {
         /**
          * f, less the voters that are silent, lagging, convicted or proved faulty, in this replica's view. It may be negative.
          * A replica that is busy, stuck, stopped or out of disk space counts all voters as silent.
+         * A voter that runs, but does not answer at its recorded address, lowers it too, though not below 0.
          */
         FAULTS_TOLERATED,
         /** All convictions of the group so far, lifted ones included. */

@@ -33,6 +33,7 @@ class SplitTest {
                             Optional.empty(),
                             List.of(),
                             List.of(),
+                            List.of(),
                             0,
                             0,
                             0,

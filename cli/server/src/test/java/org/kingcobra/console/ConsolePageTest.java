@@ -228,6 +228,7 @@ class ConsolePageTest {
                                 Optional.empty(),
                                 List.of(),
                                 List.of(),
+                                List.of(),
                                 0,
                                 0,
                                 envelopes[id],

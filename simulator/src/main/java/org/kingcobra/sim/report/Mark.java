@@ -98,6 +98,8 @@ public enum Mark {
     KEY_ROTATED,
     /** The authority cancelled a key rotation, because the replica with the new key never started. */
     ROTATION_CANCELLED,
+    /** The authority corrected the wrong address of a new replica, which had waited without a vote. */
+    ADDRESS_CORRECTED,
     /** The group's agreed time advanced, because f+1 replicas had reported their clocks. */
     TIME_AGREED,
     /** A replica reported proof that a peer had signed conflicting messages. */

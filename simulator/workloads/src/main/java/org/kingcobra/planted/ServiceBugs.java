@@ -160,6 +160,10 @@ final class ServiceBugs {
                                 "holder.isStandby() && !sanctioned().contains(holder.key())",
                                 "holder.isStandby()")),
                 bug(
+                        "unreachable-learner-votes",
+                        "a learner asks for its vote before its peers have reached its address",
+                        in("replica.AddressCheck", "|| isConfirmed(nowMicros);", "|| true;")),
+                bug(
                         "standby-of-another-party-takes-over",
                         "a standby may replace the convicted voter of another party, and so gives its own a second vote",
                         in(

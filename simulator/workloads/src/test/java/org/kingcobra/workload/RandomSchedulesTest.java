@@ -43,7 +43,11 @@ import org.kingcobra.testing.ShareOfTries;
 
 class RandomSchedulesTest {
     private static final Set<Mark> BY_AUTHORITY = EnumSet.of(
-            Mark.GREW_AND_SHRANK, Mark.CONVICTED_REPLICA_REPLACED, Mark.KEY_ROTATED, Mark.ROTATION_CANCELLED);
+            Mark.GREW_AND_SHRANK,
+            Mark.CONVICTED_REPLICA_REPLACED,
+            Mark.KEY_ROTATED,
+            Mark.ROTATION_CANCELLED,
+            Mark.ADDRESS_CORRECTED);
     private static final Set<Mark> BY_UPGRADE = EnumSet.of(
             Mark.VERSION_SWITCHED, Mark.VERSION_ORDERED, Mark.RELEASE_ROLLED_BACK, Mark.STOPPED_WITHOUT_VERSION);
     private static final int RARE_WITHIN = 5_000;

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.internal.wire.FrameKind;
@@ -191,6 +192,17 @@ public final class Transport implements AutoCloseable {
         });
     }
 
+    /**
+     * Tests with a new connection whether a key answers at an address.
+     *
+     * @param recorded is passed to {@link TransportHandler#reachedBy} at the other side
+     * @param outcome gets the address with the cause of a failure, or nothing on success. It runs on the event loop
+     */
+    public void testAddress(Address address, ClientId key, String recorded, Consumer<Optional<String>> outcome) {
+        AddressProbe probe = new AddressProbe(this, address, key, recorded, outcome);
+        execute(() -> resolve(address, probe::resolved, probe::failed));
+    }
+
     /** Renews the certificate, if that is due or forced, and then replaces the links. It may block. */
     public void renewCertificate(boolean isForced) {
         if (tls.renew(isForced)) {
@@ -212,18 +224,29 @@ public final class Transport implements AutoCloseable {
     }
 
     void dial(Address address, int attempt, Optional<PeerLink> link) {
+        Consumer<String> onFailure = reason -> link.ifPresent(failed -> failed.dialFailed(reason));
+        resolve(
+                address,
+                found -> {
+                    InetAddress host = found.get(Math.floorMod(attempt, found.size()));
+                    link.ifPresent(dialing -> dialing.resolvedTo(host));
+                    connect(host, address.port(), connection -> connection.link = link.orElse(null), onFailure);
+                },
+                onFailure);
+    }
+
+    private void resolve(Address address, Consumer<List<InetAddress>> onFound, Consumer<String> onFailure) {
         threads.lookups.execute(() -> {
             try {
-                InetAddress[] found = threads.resolver.resolve(address.host());
-                execute(() -> connect(found[Math.floorMod(attempt, found.length)], address.port(), link));
+                List<InetAddress> found = List.of(threads.resolver.resolve(address.host()));
+                execute(() -> onFound.accept(found));
             } catch (UnknownHostException e) {
-                execute(() -> link.ifPresent(failed -> failed.dialFailed("cannot resolve " + address.host())));
+                execute(() -> onFailure.accept("cannot resolve " + address.host()));
             }
         });
     }
 
-    private void connect(InetAddress host, int port, Optional<PeerLink> link) {
-        link.ifPresent(dialing -> dialing.resolvedTo(host));
+    void connect(InetAddress host, int port, Consumer<Connection> onOpen, Consumer<String> onFailure) {
         ChannelFuture attempt = new Bootstrap()
                 .group(threads.loop)
                 .channel(NioSocketChannel.class)
@@ -234,10 +257,10 @@ public final class Transport implements AutoCloseable {
         var unused = attempt.addListener(done -> {
             if (done.isSuccess()) {
                 Connection connection = open(attempt.channel(), host, true);
-                connection.link = link.orElse(null);
+                onOpen.accept(connection);
                 begin(connection, true);
             } else {
-                execute(() -> link.ifPresent(failed -> failed.dialFailed(Connection.describe(done.cause()))));
+                execute(() -> onFailure.accept(Connection.describe(done.cause())));
             }
         });
     }
@@ -268,7 +291,9 @@ public final class Transport implements AutoCloseable {
 
     /** The TLS handshake is complete. The dialer speaks first. An unexpected key is only asked for configurations. */
     void secured(Connection connection) {
-        if (connection.isDialed()) {
+        if (connection.probe != null) {
+            connection.probe.secured(connection);
+        } else if (connection.isDialed()) {
             PeerLink link = connection.link;
             Lane lane = link != null && link.key.equals(connection.key()) ? link.lane : Lane.MONITOR_LANE;
             connection.send(
@@ -279,10 +304,15 @@ public final class Transport implements AutoCloseable {
 
     /** Only now is a peer connected. Its key is compared with the current routes, whatever TLS has cached. */
     void greeted(Connection connection) {
-        if (connection.isDialed()) {
+        if (connection.probe != null) {
+            connection.probe.answered(connection);
+        } else if (connection.isDialed()) {
             LinkHello.Builder own = handler.hello(Optional.empty());
             handler.learn(connection.hello().getConfigurations());
             Greetings.judgeAnswer(connection, own).ifPresentOrElse(connection::close, () -> establish(connection, own));
+        } else if (connection.hello().hasTestedAddress()) {
+            handler.reachedBy(connection.key(), connection.hello().getTestedAddress());
+            connection.send(FrameKind.HELLO, ByteString.EMPTY); // It stays a handshake, with that quota and deadline.
         } else if (connection.hello().getLane() == Lane.CLIENT_LANE && !quotas.isBanned(connection.key())) {
             handler.admit(connection, refusal -> execute(() -> answer(connection, refusal)));
         } else {
@@ -367,11 +397,15 @@ public final class Transport implements AutoCloseable {
         if (isClosed) {
             return;
         }
-        if (link != null && connection.isEstablished()) {
+        if (connection.probe != null) {
+            connection.probe.failed(reason);
+        } else if (link != null && connection.isEstablished()) {
             link.remove(connection, reason);
         } else if (link != null && connection.isDialed()) {
             link.dialFailed(reason);
-        } else if (!connection.isDialed() && !connection.isRefused()) {
+        } else if (!connection.isDialed()
+                && !connection.isRefused()
+                && !connection.hello().hasTestedAddress()) {
             log.dropped(connection, reason);
             if (connection.isEstablished()) {
                 handler.clientClosed(connection);

@@ -26,6 +26,9 @@ public interface TransportHandler {
     /** The first lane to a replica has no connection any more. */
     void unlinked(int replicaId);
 
+    /** Any key has arrived here with {@link Transport#testAddress}. */
+    default void reachedBy(ClientId key, String recorded) {}
+
     /** A frame from a replica. An exception closes the connection. */
     void fromReplica(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException;
 

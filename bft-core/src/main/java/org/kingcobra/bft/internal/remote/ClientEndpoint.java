@@ -399,6 +399,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                         .map(Digest::new),
                 report.getForeignPeersList(),
                 report.getDistrustedPeersList(),
+                report.getUnreachablePeersList(),
                 report.getDamagedFiles(),
                 report.getHistoryMissingBatches(),
                 report.getEnvelopes(),

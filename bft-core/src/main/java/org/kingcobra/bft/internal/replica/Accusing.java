@@ -30,6 +30,7 @@ final class Accusing {
     private final ReplicaIo io;
     private final OrderingReplica order;
     private final Validation validation;
+    private final AddressCheck addresses;
     private final ClientId key;
 
     /** The ACCUSE commands that the group has not executed yet, by the id of the accused. */
@@ -41,11 +42,12 @@ final class Accusing {
     private long submittedMicros = Long.MIN_VALUE / 2;
     private long wakeMicros = Long.MAX_VALUE;
 
-    Accusing(ReplicaConfig config, ReplicaIo io, OrderingReplica order, Validation validation) {
+    Accusing(ReplicaConfig config, ReplicaIo io, OrderingReplica order, Validation validation, AddressCheck addresses) {
         this.config = config;
         this.io = io;
         this.order = order;
         this.validation = validation;
+        this.addresses = addresses;
         this.key = config.replica().identity().id();
     }
 
@@ -69,7 +71,7 @@ final class Accusing {
 
     /** Submits the most urgent command, at most one in a status period. */
     void submit(BatchExecutor executor, boolean hasTiles, long nowMicros) {
-        boolean isCalled = rank.isPresent() && hasTiles && order.isStandingBy();
+        boolean isCalled = rank.isPresent() && hasTiles && order.isStandingBy() && addresses.isConfirmed(nowMicros);
         long turnMicros = rank.orElse(0) * (TIMEOUTS_PER_RANK * config.order().leaderTimeoutMicros());
         takeOverMicros = isCalled ? Math.min(takeOverMicros, nowMicros + turnMicros) : Long.MAX_VALUE;
         boolean mustConfirm = confirmation.isPresent() && order.takesPart() && !order.isDiverged();

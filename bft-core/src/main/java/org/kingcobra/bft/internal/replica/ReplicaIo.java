@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.replica;
 
 import com.google.protobuf.ByteString;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -90,6 +91,11 @@ public interface ReplicaIo {
      * @param peers the other voters and learners, and a removed replica for as long as it serves
      */
     default void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {}
+
+    /** Tests the addresses of peers. It is empty if the replicas share a process, and so have no addresses. */
+    default Optional<AddressCheck.Dialer> dialer() {
+        return Optional.empty();
+    }
 
     /** This replica was removed or replaced, and the group no longer needs it. */
     default void retired() {}

@@ -39,6 +39,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.TileException;
@@ -93,6 +94,7 @@ public final class ReplicaNode {
     private final Reconfiguring reconfiguring;
     private final Announcing announcing;
     private final Accusing accusing;
+    private final AddressCheck addresses;
     private final AnswerLog answers;
     private final CheckpointStates checkpoints;
     private final CheckpointSchedule schedule;
@@ -164,7 +166,13 @@ public final class ReplicaNode {
                 config.replica().membership(), config.replica().replicaId(), config.transfer());
         reconfiguring = new Reconfiguring(config, io, order, transfer);
         announcing = new Announcing(config, io, order);
-        accusing = new Accusing(config, io, order, validation);
+        addresses = new AddressCheck(
+                self.identity().id(),
+                config.order().idleStatusMicros(),
+                () -> configurations().newest(),
+                io.dialer(),
+                io::warn);
+        accusing = new Accusing(config, io, order, validation, addresses);
         announcing.read(executor);
         accusing.read(executor);
         answers = new AnswerLog(boot.incarnation().records(), executor.sequence(), barrier);
@@ -207,6 +215,7 @@ public final class ReplicaNode {
             long syncMicros =
                     isPaused() ? Message.Echo.PAUSED : order.syncTimes().ownMicros(nowMicros);
             perform(new Effect.Send(from, new Message.Echo(probe.sentMicros(), syncMicros)));
+            addresses.onProbe(from, nowMicros);
         }
         if (isPaused()) {
             return Optional.of(Refusal.DISK_FULL);
@@ -249,6 +258,7 @@ public final class ReplicaNode {
     /** The link to a peer was established again. Messages may be lost, so both replicas send STATUS at once. */
     public void linked(int peer, long atMicros) {
         nowMicros = clock.at(atMicros);
+        addresses.onLinked(peer);
         linkChanged(peer, new Event.Linked(peer));
         if (!isPaused()) {
             perform(new Effect.Send(peer, new Message.Probe(nowMicros)));
@@ -258,7 +268,17 @@ public final class ReplicaNode {
     /** The link to a peer has closed. If the peer leads, this replica suspects it at once. */
     public void unlinked(int peer, long atMicros) {
         nowMicros = clock.at(atMicros);
+        addresses.onUnlinked(peer);
         linkChanged(peer, new Event.Unlinked(peer));
+    }
+
+    /** An authenticated peer has dialed the address that it has on record for this replica, and has arrived here. */
+    public void reachedBy(int peer, ClientId key, String address) {
+        addresses.onReached(peer, key, address, nowMicros);
+    }
+
+    public AddressCheck addresses() {
+        return addresses;
     }
 
     private void linkChanged(int peer, Event change) {
@@ -629,8 +649,8 @@ public final class ReplicaNode {
         } else if (effect instanceof Effect.Diverged diverged) {
             onDiverged(diverged.checkpoint());
         } else if (effect instanceof Effect.Rejoin rejoin) {
-            // The REJOIN of a learner gives it a vote, so it first needs the whole state.
-            if (!isFetchingState()
+            // The REJOIN of a learner gives it a vote, so it first needs the whole state and a working address.
+            if ((!isFetchingState() && addresses.allowsRejoin(nowMicros))
                     || order.membership().isVoter(config.replica().replicaId())) {
                 io.rejoin(
                         CoreCommands.rejoin(rejoin.nonce().bytes()),

@@ -125,6 +125,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private boolean isFetchingState;
     private volatile Split.Trace trace = Split.Trace.NONE;
     private List<Integer> convictedVoters = List.of();
+    private List<Integer> unreachablePeers = List.of();
     private Optional<String> advice = Optional.empty();
     private long executionMicros = NEVER;
     private Map<Integer, ClientId> keys = Map.of();
@@ -588,6 +589,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;
         follow(node.executor().faultRecord());
+        unreachable(node.addresses().unreachable());
         fetching(node.isFetchingState(), node.downloadProgress());
         sample(order.membership().voters(), node.executor().sequence(), order.isDiverged() ? Health.DIVERGED : voting);
     }
@@ -607,6 +609,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             leader = order.leader();
             set(Level.LEADER, leader);
         }
+    }
+
+    void unreachable(List<Integer> peers) {
+        unreachablePeers = peers;
     }
 
     /** Logs each conviction and each new advice once. */
@@ -659,17 +665,23 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         }
         List<VoterProgress> convicted =
                 convictedVoters.stream().map(this::progress).toList();
-        long sound = heard.stream()
+        List<VoterProgress> sound = heard.stream()
                 .filter(voter -> !convicted.contains(voter))
                 .filter(voter -> voter.levelMicros >= sinceMicros || voter.executed >= groupSequence)
                 .filter(voter -> voter == self ? own == Health.READY : voter.conduct.get(Conduct.PROOF.ordinal()) == 0)
+                .toList();
+        long spare = (long) size.f() - (size.n() - sound.size());
+        // A voter that clients cannot reach still orders, so it uses up a spare fault, but shows no outage.
+        long unreachable = unreachablePeers.stream()
+                .map(this::progress)
+                .filter(sound::contains)
                 .count();
         set(Level.SEQUENCE, executed);
         set(Level.VOTERS, size.n());
         set(Level.QUORUM, size.quorum());
         set(Level.IS_VOTER, voters.contains(replicaId) ? 1 : 0);
         set(Level.LAG_BATCHES, Math.max(groupSequence, executed) - executed);
-        set(Level.FAULTS_TOLERATED, size.f() - (size.n() - sound));
+        set(Level.FAULTS_TOLERATED, spare < 0 ? spare : Math.max(0, spare - unreachable));
         sampledMicros = nowMicros;
         found = compareHeads(heard, size) || compareStates(heard, size) ? Health.SPLIT : found;
         found = own == Health.DIVERGED ? own : found;

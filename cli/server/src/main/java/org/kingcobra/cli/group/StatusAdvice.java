@@ -36,6 +36,7 @@ final class StatusAdvice {
         lostVotes();
         compareHistories(historyId);
         status.split().map(Split::describe).ifPresent(findings::add);
+        status.replicas().forEach(this::checkAddress);
         for (Health health : Health.values()) {
             List<Integer> ids = ids(member -> member.health().equals(Optional.of(health)) && !isCatchingUp(member));
             if (!ids.isEmpty()) {
@@ -54,7 +55,9 @@ final class StatusAdvice {
                     name(foreign)
                             + ": another group answers there. After a recovery, stop the old group, and use the new group.yaml.");
         }
-        List<Integer> down = ids(replicaId -> replicaId.health().isEmpty() && !foreign.contains(replicaId.id()));
+        List<Integer> down = ids(replicaId -> replicaId.health().isEmpty()
+                && !foreign.contains(replicaId.id())
+                && !status.isUnreachable(replicaId.id()));
         if (!down.isEmpty()) {
             findings.add(
                     name(down) + ": no answer. Read its log first: the replica may have stopped on purpose, to protect"
@@ -86,6 +89,18 @@ final class StatusAdvice {
     private static boolean isCatchingUp(MemberStatus member) {
         return catchUp(member).isPresent()
                 && member.health().filter(STATES_OF_CATCH_UP::contains).isPresent();
+    }
+
+    private void checkAddress(MemberStatus member) {
+        List<Integer> witnesses = status.votersThatCannotReach(member.id());
+        if (!witnesses.isEmpty()) {
+            List<String> lines = status.isUnreachable(member.id()) ? findings : hints;
+            lines.add("replica " + member.id() + ": it runs, but " + name(witnesses)
+                    + " cannot reach it at its recorded address. "
+                    + (member.votes() ? "Clients need that address." : "It gets no vote until a quorum can.")
+                    + " Check the port and the firewall, or run 'kingcobra govern move " + member.id()
+                    + " HOST:PORT'.");
+        }
     }
 
     private void historyHole(MemberStatus member) {

@@ -149,10 +149,11 @@ public final class StatusCommand implements Callable<Integer> {
                 .filter(GroupStatus.MemberStatus::isReady)
                 .count();
         int tolerated = status.faultsStillTolerated();
-        long convictedAndReady = status.replicas().stream()
-                .filter(replicaId -> replicaId.isReady() && convicted.contains(replicaId.id()))
+        long readyButUnsound = status.replicas().stream()
+                .filter(replicaId -> replicaId.isReady() && replicaId.votes())
+                .filter(voter -> convicted.contains(voter.id()) || status.isUnreachable(voter.id()))
                 .count();
-        long left = tolerated < 0 ? tolerated : Math.max(0, tolerated - convictedAndReady);
+        long left = tolerated < 0 ? tolerated : Math.max(0, tolerated - readyButUnsound);
         String services = tolerated < 0 ? "" : ServiceLines.of(status);
         PrintWriter out = spec.commandLine().getOut();
         if (isJson) {

@@ -36,6 +36,7 @@ class GovernCommandTest {
                 Optional.empty(),
                 List.of(),
                 List.of(),
+                List.of(),
                 0,
                 0,
                 0,

@@ -30,6 +30,7 @@ class StatusAdviceTest {
 
     private final List<GroupStatus.MemberStatus> replicas = new ArrayList<>();
     private List<Integer> distrusted = List.of();
+    private List<Integer> unreachable = List.of();
     private long missingBatches;
     private Optional<CatchUpProgress> catchUp = Optional.empty();
 
@@ -47,6 +48,7 @@ class StatusAdviceTest {
                             Optional.of(historyId),
                             List.of(foreignPeers),
                             distrusted,
+                            unreachable,
                             0,
                             missingBatches,
                             0,
@@ -170,6 +172,17 @@ class StatusAdviceTest {
         assertEquals(
                 List.of("proof", "statistics", "testimony"),
                 Lists.transform(detections.all(), StatusDetections.Detection::evidence));
+    }
+
+    @Test
+    void aBrokenAddressIsAFindingOnlyIfMoreThanFVotersReportIt() {
+        add(3, Health.READY, ONE, ONE);
+        unreachable = List.of(0);
+        add(1, Health.READY, ONE, ONE);
+        assertFalse(new StatusAdvice(new GroupStatus(replicas), Optional.empty()).hasFindings());
+
+        add(1, Health.READY, ONE, ONE);
+        assertFinds("replica 0: it runs, but replicas 3, 4 cannot reach it", "govern move 0");
     }
 
     @Test

@@ -17,6 +17,9 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** The machines of a group: which of them run, with which release, and which links their transports allow. */
 final class SimMachines {
+    /** No dial to this address arrives. */
+    static final String WRONG_ADDRESS = "wrong:1";
+
     private final SimGroup group;
     private final RuntimeSignals signals;
     private final BitSet off = new BitSet();
@@ -55,7 +58,7 @@ final class SimMachines {
 
     /**
      * Checks {@code voters-are-consistent}: each configuration in a state is proven from the genesis, and no number has
-     * two.
+     * two. No correct replica gets a vote under a wrong address.
      */
     void verify(int replicaId, ConfigurationChain chain) {
         if (!group.identities().learn(chain)) {
@@ -66,6 +69,22 @@ final class SimMachines {
                     0,
                     "the genesis does not lead to " + chain.newest()));
         }
+        chain.newest().members().forEach((id, member) -> {
+            if (member.votes() && member.address().equals(WRONG_ADDRESS)) {
+                group.violate(new Violation(
+                        VOTERS_ARE_CONSISTENT,
+                        group.nowMicros(),
+                        id,
+                        0,
+                        "it votes, although nobody can reach its address"));
+            }
+        });
+    }
+
+    /** Whether the test of an address reaches its member. A Byzantine voter vouches for each wrong address, and for no right one. */
+    boolean arrives(int dialer, int peer, Member member) {
+        return member.key().equals(group.identities().replica(peer).id())
+                && member.address().equals(WRONG_ADDRESS) == group.isByzantine(dialer);
     }
 
     /**

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -48,11 +48,15 @@ final class SimOperator implements Observer, OperatorScript {
     private static final int POLLS_PER_TIMEOUT = 20;
     private static final int POLLS_PER_REPEAT = 5;
 
+    /** The leader timeouts after which it corrects a wrong address. */
+    private static final int TIMEOUTS_PER_MISTAKE = 8;
+
     /** One step of the script. It is tried until it returns true. */
     private record Step(String what, Predicate<BatchExecutor> attempt) {}
 
     private final SimGroup group;
     private final RandomStream random;
+    private final RandomStream mistakes;
     private final GroupSize first;
     private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
@@ -67,6 +71,7 @@ final class SimOperator implements Observer, OperatorScript {
     SimOperator(SimGroup group) {
         this.group = group;
         this.random = group.random("operator");
+        this.mistakes = group.random("operator's mistakes");
         this.first = group.identities().genesis().size();
     }
 
@@ -268,7 +273,7 @@ final class SimOperator implements Observer, OperatorScript {
     /** Sometimes the next change does not wait for the promotion. */
     private void add() {
         int replicaId = random.pick(freeIds());
-        join(replicaId, key -> AuthorityCommands.add(replicaId, key, "host:" + replicaId));
+        join(replicaId, (key, address) -> AuthorityCommands.add(replicaId, key, address));
         if (random.below(2) == 0 || freeIds().size() == 1) {
             steps.add(new Step(
                     "learners to vote",
@@ -278,7 +283,8 @@ final class SimOperator implements Observer, OperatorScript {
     }
 
     /** A new machine starts before or after the command. A used one gets a new key, and may keep its folder. */
-    private void join(int replicaId, Function<ClientId, AuthorityCommands.Command> addition) {
+    private void join(int replicaId, BiFunction<ClientId, String, AuthorityCommands.Command> addition) {
+        boolean isMistyped = !group.isByzantine(replicaId) && mistakes.below(3) == 0;
         Identity installed = group.identities().replica(replicaId);
         boolean isUsed =
                 group.identities().membership().chain().lastWith(installed.id()).isPresent();
@@ -298,10 +304,17 @@ final class SimOperator implements Observer, OperatorScript {
         }
         command(
                 "replica " + replicaId + " to be added",
-                addition.apply(key.id()),
+                addition.apply(key.id(), isMistyped ? SimMachines.WRONG_ADDRESS : "host:" + replicaId),
                 now -> now.replicaIdOf(key.id()) == replicaId);
         if (!isEarly) {
             then(start);
+        }
+        if (isMistyped) {
+            long delayMicros = TIMEOUTS_PER_MISTAKE * group.settings().leaderTimeoutMicros();
+            steps.add(new Step(
+                    "a wrong address to be noticed", executor -> group.nowMicros() >= progressMicros + delayMicros));
+            move(replicaId);
+            then(() -> group.reach(Mark.ADDRESS_CORRECTED));
         }
     }
 
@@ -343,11 +356,14 @@ final class SimOperator implements Observer, OperatorScript {
             return false;
         }
         int replicaId = random.pick(free);
-        Function<ClientId, AuthorityCommands.Command> addition =
-                key -> AuthorityCommands.addSuccessor(replicaId, voter, key, "host:" + replicaId);
+        BiFunction<ClientId, String, AuthorityCommands.Command> addition =
+                (key, address) -> AuthorityCommands.addSuccessor(replicaId, voter, key, address);
         if (random.below(3) == 0) {
             ClientId lost = group.identities().newReplicaKey().id();
-            command("a successor that never starts", addition.apply(lost), now -> now.replicaIdOf(lost) == replicaId);
+            command(
+                    "a successor that never starts",
+                    addition.apply(lost, "host:" + replicaId),
+                    now -> now.replicaIdOf(lost) == replicaId);
             remove(replicaId);
             then(() -> group.reach(Mark.ROTATION_CANCELLED));
         }

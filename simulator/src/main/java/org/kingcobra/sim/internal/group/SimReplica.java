@@ -37,6 +37,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
+import org.kingcobra.bft.internal.replica.AddressCheck;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
@@ -613,6 +614,24 @@ final class SimReplica {
                 group.machines().verifyLearnt(replicaId, chain);
                 group.machines().configured(replicaId, peers);
             }
+        }
+
+        @Override
+        public Optional<AddressCheck.Dialer> dialer() {
+            return Optional.of((peer, member) -> {
+                if (isAlive()) {
+                    Optional<ReplicaNode> reached = group.replica(peer)
+                            .node
+                            .filter(unused -> group.machines().arrives(replicaId, peer, member));
+                    reached.ifPresent(other -> other.reachedBy(
+                            replicaId, group.identities().replica(replicaId).id(), member.address()));
+                    node().addresses()
+                            .onDialed(
+                                    peer,
+                                    member,
+                                    reached.isPresent() ? Optional.empty() : Optional.of(member.address()));
+                }
+            });
         }
 
         @Override
