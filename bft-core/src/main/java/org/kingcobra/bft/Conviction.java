@@ -8,7 +8,7 @@ import org.kingcobra.bft.model.ClientId;
  * One entry of the {@link FaultRecord}: the group has verified proof that a replica is faulty.
  *
  * @param number counts the group's convictions, from 1
- * @param replica the id that the key had
+ * @param replica the id that the key had. {@link FaultRecord#accused} says whether the key is retired
  * @param key the convicted key. A later holder of the same id is not convicted
  * @param party the party that ran the replica; empty in a group of one owner
  * @param offence the kind of proof
@@ -37,11 +37,6 @@ public record Conviction(
      * @param reason the authority's own words. Escape them before you show them
      */
     public record Lift(long sequence, Instant time, String reason) {}
-
-    /** The replica in words, such as "replica 2 of acme". */
-    public String describeReplica() {
-        return "replica " + replica + (party.isEmpty() ? "" : " of " + party);
-    }
 
     /** The offence in words, to follow the subject "replica N". */
     public String describeOffence() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -89,6 +90,12 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
                 .result();
     }
 
+    /** The key that a conviction is against, with its party, and whether it had retired when this record was read. */
+    public ReplicaKey accused(Conviction conviction) {
+        boolean isRetired = replicas.stream().noneMatch(each -> each.key.equals(conviction.key()));
+        return new ReplicaKey(conviction.key(), conviction.replica(), conviction.party(), isRetired);
+    }
+
     /** The size, fault bound and quorum of the group, counted by its voters. */
     public GroupSize size() {
         return new GroupSize(
@@ -130,7 +137,12 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
         if (convicted.isEmpty()) {
             return Optional.empty();
         }
-        String subject = "Convicted voters: " + convicted + ". ";
+        String subject = "Convicted voters: "
+                + replicas.stream()
+                        .filter(each -> convicted.contains(each.id))
+                        .map(each -> each.id + (each.party.isEmpty() ? "" : " of " + each.party))
+                        .toList()
+                + ". ";
         int f = size().f();
         if (convicted.size() > f || replacementsLeft == 0) {
             return Optional.of(subject + "More than f = " + f

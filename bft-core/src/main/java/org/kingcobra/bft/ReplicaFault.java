@@ -3,13 +3,13 @@ package org.kingcobra.bft;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.membership.ReplicaKey;
 
 /**
  * A replica has sent something that no correct replica sends. It is {@linkplain #isProof() proved}, or only a suspicion.
  * That need not be malice: a service that is not deterministic makes an honest replica faulty too.
  *
- * @param replica the signer's id. After a reconfiguration another key may have that id, so ask {@code OfflineVerifier}
- *     for the key
+ * @param accused the replica's key, id and party, and whether that key is retired
  * @param operation the operation that was answered, if the fault is an answer to one
  * @param evidence an encoded {@code SignedReply}, or encoded {@code Evidence} about the replica's votes. Anybody can
  *     check either against the group's configurations. It is empty if the replica has signed nothing
@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public record ReplicaFault(
         Kind kind,
-        int replica,
+        ReplicaKey accused,
         Optional<OperationId> operation,
         ByteString evidence,
         List<ByteString> contradictedBy,
@@ -71,8 +71,13 @@ public record ReplicaFault(
     }
 
     /** An answer that is wrong by itself. */
-    public ReplicaFault(Kind kind, int replica, ByteString evidence) {
-        this(kind, replica, Optional.empty(), evidence, List.of(), Optional.empty());
+    public ReplicaFault(Kind kind, ReplicaKey accused, ByteString evidence) {
+        this(kind, accused, Optional.empty(), evidence, List.of(), Optional.empty());
+    }
+
+    /** The id of the {@link #accused}. If its key is retired, another replica may have that id now. */
+    public int replica() {
+        return accused.replicaId();
     }
 
     /** Whether signatures prove the fault. Otherwise it is a suspicion, which convicts nobody. */

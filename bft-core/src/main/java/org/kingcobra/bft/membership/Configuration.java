@@ -239,6 +239,12 @@ public final class Configuration {
         return holder(replicaId).map(Member::key);
     }
 
+    /** The key and party of the member with this id, if this is the newest configuration; empty if there is no such member. */
+    public Optional<ReplicaKey> replicaKey(int replicaId) {
+        return holder(replicaId)
+                .map(member -> new ReplicaKey(member.key(), replicaId, member.party(), /* isRetired= */ false));
+    }
+
     /** Whether the id is that of a voter. */
     public boolean votes(int replicaId) {
         Member holder = find(replicaId);

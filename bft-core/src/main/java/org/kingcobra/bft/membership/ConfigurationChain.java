@@ -133,6 +133,23 @@ public final class ConfigurationChain {
         return newestFirst().filter(known -> known.replicaIdOf(key) >= 0).findFirst();
     }
 
+    /** The id and party of a key, and whether it has retired within this chain; empty if it was never a replica's. */
+    public Optional<ReplicaKey> replicaKey(ClientId key) {
+        return lastWith(key).map(last -> {
+            int replicaId = last.replicaIdOf(key);
+            return new ReplicaKey(
+                    key, replicaId, last.holder(replicaId).orElseThrow().party(), last.number() < newest().number());
+        });
+    }
+
+    /** The key that has a replica id, or else had it last; empty if the id was never used. */
+    public Optional<ReplicaKey> lastHolder(int replicaId) {
+        return newestFirst()
+                .flatMap(known -> known.key(replicaId).stream())
+                .findFirst()
+                .flatMap(this::replicaKey);
+    }
+
     /** The digest that voters sign to endorse a configuration. It covers the decoded fields, so no encoding matters. */
     public Digest statement(Configuration next) {
         Digest.Hasher hasher = Digest.hasher().addSized(DOMAIN).add(group).add(next.number());

@@ -284,8 +284,7 @@ final class FolderAudit {
     }
 
     private static FaultyVoter faulty(ClientId key, Evidence evidence, Membership keys) {
-        ReplicaFault fault = new ReplicaFault(
-                BatchValidation.kindOf(evidence), evidence.accused(), MessageCodec.encode(evidence, keys));
+        ReplicaFault fault = BatchValidation.faultOf(evidence, MessageCodec.encode(evidence, keys), keys.chain());
         return new FaultyVoter(key, evidence.slot().sequence(), evidence.slot().regency(), fault);
     }
 }

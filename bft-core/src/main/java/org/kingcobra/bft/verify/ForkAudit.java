@@ -87,7 +87,7 @@ public record ForkAudit(
      *
      * @param sequence the batch that it voted on
      * @param regency the regency of that vote
-     * @param fault of the kind {@code VOTED_TWICE} or {@code HID_A_LOCK}, with the replica's id and the evidence
+     * @param fault of the kind {@code VOTED_TWICE} or {@code HID_A_LOCK}, with the key's party and retirement, and the evidence
      */
     public record FaultyVoter(ClientId key, long sequence, long regency, ReplicaFault fault) {}
 

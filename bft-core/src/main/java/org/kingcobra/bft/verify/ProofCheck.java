@@ -232,7 +232,8 @@ final class ProofCheck {
                         "its votes are damaged, are not signed by a replica of the group, or break no rule"));
         Evidence evidence = MessageCodec.decodeEvidence(part).orElseThrow();
         ReplicaFault.Kind kind = BatchValidation.kindOf(evidence);
-        return new Culprit(key, evidence.accused(), kind, evidence.slot().sequence());
+        return new Culprit(
+                chain.replicaKey(key).orElseThrow(), kind, evidence.slot().sequence());
     }
 
     /** Other replicas' replies prove nothing against a well-formed one: a retired key and one faulty voter could sign them. */
@@ -246,7 +247,7 @@ final class ProofCheck {
         checkArgument(
                 verifier.signerOfNonsense(accused).isPresent(),
                 "the accused reply is well-formed, so only the group's record can convict it");
-        return new Culprit(key, claim.getReplica(), ReplicaFault.Kind.SIGNED_NONSENSE, claim.getSequence());
+        return new Culprit(chain.replicaKey(key).orElseThrow(), ReplicaFault.Kind.SIGNED_NONSENSE, claim.getSequence());
     }
 
     private static Attestation attestation(ByteString signedReply) throws InvalidProtocolBufferException {

@@ -109,7 +109,12 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
                     .file();
         }
         ByteString evidence = FaultRecord.readEvidence(client, conviction);
-        return of(new ReplicaFault(conviction.offence(), conviction.replica(), evidence), chain)
+        return of(
+                        new ReplicaFault(
+                                conviction.offence(),
+                                chain.replicaKey(conviction.key()).orElseThrow(),
+                                evidence),
+                        chain)
                 .encode();
     }
 

@@ -9,6 +9,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -97,8 +98,8 @@ public sealed interface Proven {
     /**
      * One fault of one key.
      *
-     * @param replicaId the key's replica id when it signed
+     * @param accused by the longer of the verifier's chain and the file's. The key may have retired after both
      * @param sequence the batch that it signed about
      */
-    record Culprit(ClientId key, int replicaId, ReplicaFault.Kind kind, long sequence) {}
+    record Culprit(ReplicaKey accused, ReplicaFault.Kind kind, long sequence) {}
 }

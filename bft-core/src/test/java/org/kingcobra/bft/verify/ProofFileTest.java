@@ -33,6 +33,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -257,7 +258,8 @@ class ProofFileTest {
     void aMalformedReplyConvictsAlone() {
         SignedReply nonsense = Replies.signed(2, 9, ByteString.copyFromUtf8("no answer"));
         assertEquals(
-                new Proven.Culprit(REPLICAS.get(2).id(), 2, ReplicaFault.Kind.SIGNED_NONSENSE, 9),
+                new Proven.Culprit(
+                        new ReplicaKey(REPLICAS.get(2).id(), 2, "", false), ReplicaFault.Kind.SIGNED_NONSENSE, 9),
                 culprit(Kind.FAULTY_REPLY, replies(nonsense)));
     }
 
@@ -268,7 +270,8 @@ class ProofFileTest {
         Vote other = members.sign(1, REPLICAS.get(1), SignedKind.WRITE, members.slot(0, 5), SampleReceipts.HEAD);
         ByteString twice = MessageCodec.encode(new Evidence.Equivocation(one, other));
         assertEquals(
-                new Proven.Culprit(REPLICAS.get(1).id(), 1, ReplicaFault.Kind.VOTED_TWICE, 5),
+                new Proven.Culprit(
+                        new ReplicaKey(REPLICAS.get(1).id(), 1, "", false), ReplicaFault.Kind.VOTED_TWICE, 5),
                 culprit(Kind.FAULTY_VOTES, List.of(twice)));
         assertRefused(
                 "break no rule",

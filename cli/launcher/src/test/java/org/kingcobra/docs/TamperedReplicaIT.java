@@ -36,7 +36,7 @@ class TamperedReplicaIT {
             ./kingcobra client --config shop/group.yaml --as alice call Restock '{"sku":"tea","amount":5}' # prints {"free":"5","held":"0"}
             ./kingcobra govern --config shop/group.yaml await 4 # prints configuration 1 with voters [0, 1, 2, 4]
             ./kingcobra convictions --config shop/group.yaml --proofs proofs # prints replica 3 signed false results ... replaced by standby 4
-            ./kingcobra verify proofs/conviction-1.cbor --config shop/group.yaml # prints VALID ... The group convicted replica 3
+            ./kingcobra verify proofs/conviction-1.cbor --config shop/group.yaml # prints VALID ... The group convicted retired replica 3
             """.lines().toList();
 
     private final Path folder;

@@ -35,13 +35,18 @@ final class KeyNames {
         this.isLive = isLive;
         snapshot.court().ifPresent(court -> trusted.put(Money.account(Court.TAG), "the court"));
         snapshot.replicas().ifPresent(record -> {
-            record.convictions().forEach(each -> trusted.put(each.key(), each.describeReplica()));
             record.replicas()
                     .forEach(each -> trusted.put(
                             each.key(),
                             "replica " + each.id() + (each.party().isEmpty() ? "" : " of " + each.party())));
         });
         trusted.putAll(snapshot.names());
+        // An operator's name, such as that of a key file, must hide neither the party nor the retirement of a convicted
+        // key.
+        snapshot.replicas()
+                .ifPresent(record -> record.convictions()
+                        .forEach(each ->
+                                trusted.put(each.key(), record.accused(each).name())));
         snapshot.channels().stream()
                 .filter(channel -> isTrusted(channel.sensors().config().owner()))
                 .flatMap(channel -> channel.sensors().config().rules().sensors().stream())

@@ -20,6 +20,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -54,7 +55,7 @@ public final class ReplyCollector {
         this.size = configuration.size();
         this.sequenceMatters = sequenceMatters;
         this.answers = new ReceivedAnswers(verify);
-        this.contradictions = new Contradictions(size, answers);
+        this.contradictions = new Contradictions(configuration, answers);
     }
 
     /**
@@ -191,7 +192,7 @@ public final class ReplyCollector {
             answers.forget(replicaId -> !next.sharesVoter(configuration, replicaId));
             configuration = next;
             size = next.size();
-            contradictions.size = size;
+            contradictions.configuration = next;
         }
     }
 
@@ -311,7 +312,7 @@ public final class ReplyCollector {
      */
     public static final class Contradictions {
         /** One answer that others refute. */
-        public record Found(Kind kind, ReplicaAnswer refuted, List<SignedReply> others) {
+        public record Found(Kind kind, ReplicaKey accused, ReplicaAnswer refuted, List<SignedReply> others) {
             public ReplicaFault fault(OperationId operation, Reply accepted) {
                 return fault(Optional.of(operation), Optional.of(accepted));
             }
@@ -325,16 +326,16 @@ public final class ReplyCollector {
                 List<ByteString> contradictedBy =
                         others.stream().map(SignedReply::toByteString).toList();
                 return new ReplicaFault(
-                        kind, refuted.replica(), operation, refuted.reply().toByteString(), contradictedBy, accepted);
+                        kind, accused, operation, refuted.reply().toByteString(), contradictedBy, accepted);
             }
         }
 
-        private GroupSize size;
+        private Configuration configuration;
         private final ReceivedAnswers answers;
         private final TreeMultimap<Kind, Integer> reported = TreeMultimap.create();
 
-        Contradictions(GroupSize size, ReceivedAnswers answers) {
-            this.size = size;
+        Contradictions(Configuration configuration, ReceivedAnswers answers) {
+            this.configuration = configuration;
             this.answers = answers;
         }
 
@@ -348,7 +349,7 @@ public final class ReplyCollector {
                     .flatMap(sequence -> attested(sequence).stream())
                     .toList();
             for (Position truth : truths) {
-                boolean isProved = senders(truth).size() >= size.quorum();
+                boolean isProved = senders(truth).size() >= configuration.size().quorum();
                 found.addAll(refuted(isProved ? Kind.CONTRADICTS_ITS_BATCH : Kind.DISPUTED, truth, accepted));
             }
             truths.forEach(truth -> found.addAll(refuted(Kind.LEFT_OUT_A_BATCH, truth, accepted)));
@@ -357,7 +358,8 @@ public final class ReplyCollector {
 
         /** The positions that f+1 replicas have signed for a batch. There are several only if more are faulty. */
         private List<Position> attested(long sequence) {
-            if (answers.countSenders(answer -> answer.sequence() == sequence) < size.oneCorrect()) {
+            if (answers.countSenders(answer -> answer.sequence() == sequence)
+                    < configuration.size().oneCorrect()) {
                 return List.of();
             }
             answers.verify(answer -> answer.sequence() == sequence);
@@ -365,7 +367,8 @@ public final class ReplyCollector {
                     .map(ReplicaAnswer::position)
                     .filter(position -> position.sequence() == sequence)
                     .distinct()
-                    .filter(position -> senders(position).size() >= size.oneCorrect())
+                    .filter(position ->
+                            senders(position).size() >= configuration.size().oneCorrect())
                     .toList();
         }
 
@@ -378,7 +381,8 @@ public final class ReplyCollector {
             return answers.stream()
                     .filter(answer -> isRefuted(kind, answer, truth, accepted))
                     .filter(answer -> reported.put(kind, answer.replica()))
-                    .map(answer -> new Found(kind, answer, others))
+                    .map(answer -> new Found(
+                            kind, configuration.replicaKey(answer.replica()).orElseThrow(), answer, others))
                     .toList();
         }
 
@@ -421,7 +425,8 @@ public final class ReplyCollector {
             }
             Set<Integer> silent = senders(truth);
             silent.removeAll(answers.senders(other -> other.sequence() == answer.sequence()));
-            return answer.sequence() < truth.sequence() && silent.size() >= size.oneCorrect();
+            return answer.sequence() < truth.sequence()
+                    && silent.size() >= configuration.size().oneCorrect();
         }
 
         private Set<Integer> senders(Position position) {

@@ -246,8 +246,10 @@ final class UnorderedReads<C> {
         open.remove(read.number);
         for (int replica : read.answers.outvoted()) {
             if (!isNeverOrdered(read.asked)) {
-                effects.accept(new ClientEffect.Blame<>(
-                        new ReplicaFault(ReplicaFault.Kind.FALSE_READ, replica, ByteString.EMPTY)));
+                effects.accept(new ClientEffect.Blame<>(new ReplicaFault(
+                        ReplicaFault.Kind.FALSE_READ,
+                        configuration.replicaKey(replica).orElseThrow(),
+                        ByteString.EMPTY)));
             }
         }
         read.answers

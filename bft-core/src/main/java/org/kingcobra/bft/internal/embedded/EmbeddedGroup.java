@@ -33,7 +33,6 @@ import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.Links;
-import org.kingcobra.bft.internal.runtime.PeerLog;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
@@ -269,7 +268,9 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
         for (RunningReplica replica : replicas()) {
             for (ReplicaFault fault : replica.peerLog().proofs()) {
                 first.putIfAbsent(
-                        fault.replica() + " " + fault.kind() + " " + PeerLog.accused(fault, configurations()), fault);
+                        fault.replica() + " " + fault.kind() + " "
+                                + fault.accused().key().toHex(),
+                        fault);
             }
         }
         return List.copyOf(first.values());

@@ -212,6 +212,14 @@ public final class BatchValidation implements Validation {
                 : ReplicaFault.Kind.PROPOSED_A_FORGERY;
     }
 
+    /** The fault that evidence proves. The chain must hold the configuration that the evidence names. */
+    public static ReplicaFault faultOf(Evidence evidence, ByteString encoded, ConfigurationChain chain) {
+        return new ReplicaFault(
+                kindOf(evidence),
+                evidence.accusedKey(chain).flatMap(chain::replicaKey).orElseThrow(),
+                encoded);
+    }
+
     /** The key that encoded evidence convicts: the one that had the replica id when it signed. */
     public static Optional<ClientId> convicted(ByteString bytes, ConfigurationChain chain, SignatureCheck signatures) {
         Optional<Membership> signers =

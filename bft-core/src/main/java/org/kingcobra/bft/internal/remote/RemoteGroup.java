@@ -33,7 +33,6 @@ import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
-import org.kingcobra.bft.internal.runtime.PeerLog;
 import org.kingcobra.bft.internal.runtime.Workers;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.FrameKind;
@@ -252,7 +251,8 @@ abstract class RemoteGroup extends ClientRuntime {
             return; // A retired key may sign anything, and another key may hold its replica id.
         }
         proofs.putIfAbsent(
-                convicted, PeerLog.fault(MessageCodec.decodeEvidence(evidence).orElseThrow(), evidence));
+                convicted,
+                BatchValidation.faultOf(MessageCodec.decodeEvidence(evidence).orElseThrow(), evidence, chain));
     }
 
     @Override

@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -53,12 +55,15 @@ final class Accusing {
 
     /** On proof against a peer: keep it until the group has executed it. */
     void report(Evidence evidence) {
-        ByteString command = CoreCommands.accuseOfVotes(MessageCodec.encode(evidence, order.membership()));
+        ByteString encoded = MessageCodec.encode(evidence, order.membership());
+        ByteString command = CoreCommands.accuseOfVotes(encoded);
         if (command.size() <= Limits.ACCUSATION_BYTES_MAX
                 && validation.isWithinSize(command.concat(ENVELOPE_OVERHEAD))) {
             accusations.putIfAbsent(evidence.accused(), command);
         } else {
-            io.warn("cannot accuse replica " + evidence.accused() + ", because the proof has " + command.size()
+            ReplicaFault fault = BatchValidation.faultOf(
+                    evidence, encoded, order.membership().chain());
+            io.warn("cannot accuse " + fault.accused().name() + ", because the proof has " + command.size()
                     + " bytes. Check it with client.faults(), and run 'kingcobra govern replace'");
         }
     }

@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.verify.OfflineVerifier;
@@ -36,7 +37,9 @@ final class FaultLog {
     private final GroupAccess group;
     private final Consumer<ReplicaFault> accuser;
     private final ListMultimap<FaultKey, ReplicaFault> faults = MultimapBuilder.treeKeys(
-                    Comparator.comparing(FaultKey::replica).thenComparing(FaultKey::kind))
+                    Comparator.comparing(FaultKey::replica)
+                            .thenComparing(FaultKey::key)
+                            .thenComparing(FaultKey::kind))
             .arrayListValues()
             .build();
     private long bytes;
@@ -56,7 +59,11 @@ final class FaultLog {
         this.group = group;
     }
 
-    private record FaultKey(int replica, Kind kind) {}
+    private record FaultKey(int replica, ClientId key, Kind kind) {
+        FaultKey(ReplicaKey accused, Kind kind) {
+            this(accused.replicaId(), accused.key(), kind);
+        }
+    }
 
     void add(ReplicaFault fault) {
         keep(fault);
@@ -68,16 +75,16 @@ final class FaultLog {
         for (ByteString other : fault.contradictedBy()) {
             size += other.size();
         }
-        int known = count(fault.replica(), fault.kind());
+        int known = count(fault.accused(), fault.kind());
         if (known == 0 && !fault.isProof() && !mayAnswerEarlierIncarnation(fault)) {
             LOG.warn(
-                    "{} suspects replica {} of a wrong answer ({}), without proof. Check that replica",
+                    "{} suspects {} of a wrong answer ({}), without proof. Check that replica",
                     client,
-                    fault.replica(),
+                    fault.accused(),
                     fault.kind());
         }
         if (known == 0 || (known < FAULTS_OF_A_KIND_MAX && bytes + size <= group.pastBytesMax())) {
-            faults.put(new FaultKey(fault.replica(), fault.kind()), fault);
+            faults.put(new FaultKey(fault.accused(), fault.kind()), fault);
             bytes += size;
         }
     }
@@ -88,7 +95,7 @@ final class FaultLog {
                 && group.configurations().lastWith(client).isPresent();
     }
 
-    private synchronized int count(int replica, Kind kind) {
+    private synchronized int count(ReplicaKey replica, Kind kind) {
         return faults.get(new FaultKey(replica, kind)).size();
     }
 
@@ -98,9 +105,14 @@ final class FaultLog {
 
     /** Blames a replica for an answer that it should not have sent. Without its signature, that is a suspicion. */
     void judge(int replica, SignedReply reply) {
-        if (count(replica, Kind.SIGNED_NONSENSE)
-                        + count(replica, Kind.ANSWERED_SOMETHING_ELSE)
-                        + count(replica, Kind.UNSIGNED_ANSWER)
+        group.configurations().lastHolder(replica).ifPresent(sender -> judge(sender, reply));
+    }
+
+    private void judge(ReplicaKey sender, SignedReply reply) {
+        int replica = sender.replicaId();
+        if (count(sender, Kind.SIGNED_NONSENSE)
+                        + count(sender, Kind.ANSWERED_SOMETHING_ELSE)
+                        + count(sender, Kind.UNSIGNED_ANSWER)
                 >= FAULTS_OF_A_KIND_MAX) {
             return; // Its further replies cost no signature check.
         }
@@ -115,9 +127,9 @@ final class FaultLog {
                         .isPresent();
         if (isSigned) {
             Kind kind = isNonsense ? Kind.SIGNED_NONSENSE : Kind.ANSWERED_SOMETHING_ELSE;
-            add(new ReplicaFault(kind, replica, reply.toByteString()));
+            add(new ReplicaFault(kind, sender, reply.toByteString()));
         } else if (!isOfEarlierKey(replica, reply)) {
-            add(new ReplicaFault(Kind.UNSIGNED_ANSWER, replica, ByteString.EMPTY));
+            add(new ReplicaFault(Kind.UNSIGNED_ANSWER, sender, ByteString.EMPTY));
         }
     }
 

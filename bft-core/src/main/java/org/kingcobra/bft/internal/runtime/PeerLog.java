@@ -1,9 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.kingcobra.bft.ReplicaFault;
@@ -14,6 +12,7 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;
@@ -23,25 +22,36 @@ import org.slf4j.LoggerFactory;
  * One replica's record of its peers' misbehaviour: proofs, and reasons for refused messages. No peer can flood the log.
  */
 public final class PeerLog {
-    private static final String REFUSED = "replica {} refused a message of replica {}: {}";
+    private static final String REFUSED = "replica {} refused a message of {}: {}";
     private static final String FOREIGN =
             "replica {} is in history {}, but replica {} announces history {}: they exchange no messages. Run 'kingcobra status'";
 
     private final int replicaId;
     private final ReplicaMonitor monitor;
     private final Logger log;
-    private final Map<Optional<ClientId>, ReplicaFault> proofs = new ConcurrentHashMap<>();
+    private final Map<ClientId, ReplicaFault> proofs = new ConcurrentHashMap<>();
     private final Set<Map.Entry<Integer, Refusal>> warned = ConcurrentHashMap.newKeySet();
     private final Set<Integer> warnedOfHistory = ConcurrentHashMap.newKeySet();
 
-    PeerLog(ReplicaMonitor monitor) {
-        this(monitor, LoggerFactory.getLogger(PeerLog.class));
+    private volatile ConfigurationChain chain;
+
+    PeerLog(ReplicaMonitor monitor, ConfigurationChain chain) {
+        this(monitor, chain, LoggerFactory.getLogger(PeerLog.class));
     }
 
-    PeerLog(ReplicaMonitor monitor, Logger log) {
+    PeerLog(ReplicaMonitor monitor, ConfigurationChain chain, Logger log) {
+        this.chain = chain;
         this.log = log;
         this.replicaId = monitor.replica();
         this.monitor = monitor;
+    }
+
+    void follow(ConfigurationChain newer) {
+        chain = newer;
+    }
+
+    private String name(int peer) {
+        return chain.lastHolder(peer).map(ReplicaKey::name).orElse("replica " + peer);
     }
 
     /** Warns once for each peer and suspicious reason. */
@@ -50,9 +60,9 @@ public final class PeerLog {
             monitor.note(peer, Conduct.INVALID_MESSAGE);
         }
         if (reason.isSuspicious() && warned.add(Map.entry(peer, reason))) {
-            log.warn(REFUSED, replicaId, peer, reason);
-        } else {
-            log.debug(REFUSED, replicaId, peer, reason);
+            log.warn(REFUSED, replicaId, name(peer), reason);
+        } else if (log.isDebugEnabled()) {
+            log.debug(REFUSED, replicaId, name(peer), reason);
         }
     }
 
@@ -69,10 +79,10 @@ public final class PeerLog {
     public void paused(int peer) {
         if (warned.add(Map.entry(peer, Refusal.OVER_LIMIT))) {
             log.warn(
-                    "replica {} is throttling replica {}, which sends malformed frames or far more than a"
+                    "replica {} is throttling {}, which sends malformed frames or far more than a"
                             + " correct replica needs: check that replica, and replace it if this persists",
                     replicaId,
-                    peer);
+                    name(peer));
         }
     }
 
@@ -83,28 +93,22 @@ public final class PeerLog {
 
     public void suspect(int peer, String why) {
         monitor.note(peer, Conduct.SUSPICION);
-        log.warn("replica {} suspects replica {}: {}", replicaId, peer, why);
+        log.warn("replica {} suspects {}: {}", replicaId, name(peer), why);
     }
 
-    /** Keeps the first proof against each key. */
+    /** Keeps the first proof against each key. That against a retired key does not count against the next holder of its id. */
     public void report(Evidence evidence, Membership membership) {
-        ReplicaFault fault = fault(evidence, MessageCodec.encode(evidence, membership));
-        monitor.note(fault.replica(), Conduct.PROOF);
-        if (proofs.putIfAbsent(evidence.accusedKey(membership.chain()), fault) == null) {
-            log.warn("replica {} has proof that replica {} is faulty: {}", replicaId, fault.replica(), fault.kind());
+        ReplicaFault fault =
+                BatchValidation.faultOf(evidence, MessageCodec.encode(evidence, membership), membership.chain());
+        if (!fault.accused().isRetired()) {
+            monitor.note(fault.replica(), Conduct.PROOF);
+        }
+        if (proofs.putIfAbsent(fault.accused().key(), fault) == null) {
+            log.warn("replica {} has proof that {} is faulty: {}", replicaId, fault.accused(), fault.kind());
         }
     }
 
     public List<ReplicaFault> proofs() {
         return List.copyOf(proofs.values());
-    }
-
-    public static ReplicaFault fault(Evidence evidence, ByteString encoded) {
-        return new ReplicaFault(BatchValidation.kindOf(evidence), evidence.accused(), encoded);
-    }
-
-    /** The key that one of these proofs is against. Its replica id may have had several keys. */
-    public static Optional<ClientId> accused(ReplicaFault proof, ConfigurationChain chain) {
-        return MessageCodec.decodeEvidence(proof.evidence()).flatMap(evidence -> evidence.accusedKey(chain));
     }
 }

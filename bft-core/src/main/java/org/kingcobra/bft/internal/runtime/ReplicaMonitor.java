@@ -625,9 +625,9 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             if (conviction.number() > level(Level.CONVICTIONS)) {
                 set(Level.CONVICTIONS, conviction.number());
                 LOG.warn(
-                        "replica {} records that replica {} {}. Run 'kingcobra status': if that shows a split, the service may be to blame",
+                        "replica {} records that {} {}. Run 'kingcobra status': if that shows a split, the service may be to blame",
                         replicaId,
-                        conviction.replica(),
+                        record.accused(conviction).name(),
                         conviction.describeOffence());
             }
         }

@@ -14,6 +14,7 @@ import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 
 /** Only a replica's own signature counts against it. */
@@ -50,7 +51,12 @@ class FaultLogTest {
                 Replies.signed(2, 7, NONSENSE)); // passed on by replica 1
         made.forEach(reply -> faults.judge(1, reply));
         assertEquals(
-                Collections.nCopies(made.size(), new ReplicaFault(Kind.UNSIGNED_ANSWER, 1, ByteString.EMPTY)),
+                Collections.nCopies(
+                        made.size(),
+                        new ReplicaFault(
+                                Kind.UNSIGNED_ANSWER,
+                                new ReplicaKey(Replies.REPLICAS.get(1).id(), 1, "", false),
+                                ByteString.EMPTY)),
                 faults.list());
         assertEquals(made.size() - 1, faults.unsigned());
     }

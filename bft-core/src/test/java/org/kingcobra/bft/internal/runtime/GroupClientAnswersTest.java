@@ -37,6 +37,7 @@ import org.kingcobra.bft.internal.session.ReadResults;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.metrics.FaultMeters;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -126,8 +127,9 @@ class GroupClientAnswersTest {
     @Test
     void onlyAReplicasOwnClientExpectsAnswersToItsEarlierIncarnation() {
         FaultLog own = new FaultLog(Replies.REPLICAS.get(0).id(), group, fault -> {});
-        ReplicaFault unasked = new ReplicaFault(ReplicaFault.Kind.ANSWERED_SOMETHING_ELSE, 0, ByteString.EMPTY);
-        ReplicaFault unsigned = new ReplicaFault(ReplicaFault.Kind.UNSIGNED_ANSWER, 0, ByteString.EMPTY);
+        ReplicaKey first = group.configurations().lastHolder(0).orElseThrow();
+        ReplicaFault unasked = new ReplicaFault(ReplicaFault.Kind.ANSWERED_SOMETHING_ELSE, first, ByteString.EMPTY);
+        ReplicaFault unsigned = new ReplicaFault(ReplicaFault.Kind.UNSIGNED_ANSWER, first, ByteString.EMPTY);
 
         assertTrue(own.mayAnswerEarlierIncarnation(unasked));
         assertFalse(own.mayAnswerEarlierIncarnation(unsigned));

@@ -71,7 +71,7 @@ public final class VerifyCommand implements Callable<Integer> {
                         proven -> {
                             ProofReport report = new ProofReport(
                                     proven,
-                                    config.genesis().groupId(),
+                                    config.chain(),
                                     mounts,
                                     new AddressBook(config.keys().names()));
                             out.print(json ? report.json() : report.text());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ForkAudit;
@@ -17,6 +18,7 @@ import org.kingcobra.bft.verify.ForkAudit.Branch;
 import org.kingcobra.bft.verify.ForkAudit.FaultyVoter;
 import org.kingcobra.bft.verify.ForkAudit.Fork;
 import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.RetirementText;
 
 /**
  * An audit in plain words, or as JSON.
@@ -71,9 +73,13 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
                         + ", and denied that in a later leader change."
                 : "it signed two different votes for batch " + faulty.sequence() + " in regency " + faulty.regency()
                         + ".";
-        String line = "Replica " + faulty.fault().replica() + " (key "
-                + faulty.key().abbreviated() + ") is proven FAULTY: " + action;
-        return proofs.containsKey(faulty.key()) ? List.of(line, "  proof: " + proofs.get(faulty.key())) : List.of(line);
+        ReplicaKey accused = faulty.fault().accused();
+        String line = RetirementText.subject(accused) + " (key " + faulty.key().abbreviated() + ") is proven FAULTY: "
+                + action;
+        String retirement = "  " + RetirementText.of(accused);
+        return proofs.containsKey(faulty.key())
+                ? List.of(line, "  proof: " + proofs.get(faulty.key()), retirement)
+                : List.of(line, retirement);
     }
 
     private List<String> advice() {
@@ -117,6 +123,8 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
     private record FaultyJson(
             int replica,
             ClientId key,
+            String party,
+            boolean knownRetired,
             String kind,
             long sequence,
             long regency,
@@ -149,6 +157,8 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
         return new FaultyJson(
                 faulty.fault().replica(),
                 faulty.key(),
+                faulty.fault().accused().party(),
+                faulty.fault().accused().isRetired(),
                 faulty.fault().kind().name(),
                 faulty.sequence(),
                 faulty.regency(),

@@ -118,8 +118,8 @@ public final class ConvictionsCommand implements Callable<Integer> {
 
     /** One line: the replica, its offence and the consequence. */
     static String summary(FaultRecord record, Conviction conviction) {
-        return SafeText.line(
-                conviction.describeReplica() + " " + conviction.describeOffence() + "; " + outcome(record, conviction));
+        return SafeText.line(record.accused(conviction).name() + " " + conviction.describeOffence() + "; "
+                + outcome(record, conviction));
     }
 
     private static String outcome(FaultRecord record, Conviction conviction) {
@@ -176,6 +176,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
             int replica,
             ClientId key,
             String party,
+            boolean retired,
             String offence,
             long offenceBatch,
             ClientId accuser,
@@ -205,6 +206,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
                 each.replica(),
                 each.key(),
                 each.party(),
+                record.accused(each).isRetired(),
                 each.offence().name(),
                 each.offenceSequence(),
                 each.accuser(),

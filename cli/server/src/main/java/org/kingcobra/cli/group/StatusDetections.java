@@ -12,6 +12,7 @@ import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.PartyUsage;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
 
@@ -40,7 +41,7 @@ final class StatusDetections {
                 detections.add(new Detection(
                         "convicted_replica",
                         conviction.key().toHex(),
-                        conviction.describeReplica(),
+                        record.accused(conviction).name(),
                         "proof",
                         conviction.describeOffence()));
             }
@@ -49,12 +50,13 @@ final class StatusDetections {
         for (FaultRecord.Entry replica : record.replicas()) {
             FaultRecord.Availability heard = replica.availability();
             if (heard.present() < heard.intervals()) {
-                String reason = "the group has heard from replica " + replica.id() + " in " + heard.present()
+                String name =
+                        new ReplicaKey(replica.key(), replica.id(), replica.party(), /* isRetired= */ false).name();
+                String reason = "the group has heard from " + name + " in " + heard.present()
                         + " of the last " + heard.intervals() + " intervals of "
                         + FaultRecord.Availability.INTERVAL_MINUTES + " minutes";
                 lines.accept("Statistics: " + reason + ".");
-                detections.add(new Detection(
-                        "absent_replica", replica.key().toHex(), "replica " + replica.id(), "statistics", reason));
+                detections.add(new Detection("absent_replica", replica.key().toHex(), name, "statistics", reason));
             }
         }
     }
@@ -69,11 +71,11 @@ final class StatusDetections {
                     .map(MemberStatus::id)
                     .toList();
             if (!witnesses.isEmpty() && !convicted.contains(accused.id())) {
-                String reason =
-                        "replicas " + witnesses + " have seen replica " + accused.id() + " misbehave since their start";
+                String name =
+                        new ReplicaKey(accused.key(), accused.id(), accused.party(), /* isRetired= */ false).name();
+                String reason = "replicas " + witnesses + " have seen " + name + " misbehave since their start";
                 lines.accept("Testimony: " + reason + ". This is not proof. Their logs have the details.");
-                detections.add(new Detection(
-                        "distrusted_replica", accused.key().toHex(), "replica " + accused.id(), "testimony", reason));
+                detections.add(new Detection("distrusted_replica", accused.key().toHex(), name, "testimony", reason));
             }
         }
     }

@@ -106,7 +106,7 @@ class ProofReportTest {
                 ProofFile.verify(receipt.file(), ConfigurationChain.of(ServiceHarness.genesis()))
                         .toOptional()
                         .orElseThrow(),
-                ServiceHarness.groupId(),
+                ConfigurationChain.of(ServiceHarness.genesis()),
                 List.of(known),
                 new AddressBook(Map.of("bob", BOB, "alice", ALICE)));
     }

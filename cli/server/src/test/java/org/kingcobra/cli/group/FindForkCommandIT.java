@@ -123,7 +123,7 @@ class FindForkCommandIT {
                     .orElseThrow();
             assertEquals(
                     genesis.replicas().get(replica),
-                    ((Proven.Faults) proven).culprits().get(0).key());
+                    ((Proven.Faults) proven).culprits().get(0).accused().key());
         }
     }
 

@@ -6,12 +6,14 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.SimEvent.Blamed;
@@ -65,7 +67,8 @@ class BlameTest {
                 CLIENT,
                 new ReplicaFault(
                         ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
-                        replica,
+                        new ReplicaKey(
+                                Identities.wellKnown("replica " + replica).id(), replica, "", false),
                         Optional.of(operation),
                         ByteString.EMPTY,
                         List.of(),

@@ -21,6 +21,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -36,6 +37,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.SimEvent.Answered;
@@ -271,7 +273,12 @@ class ChecksTest {
     private ReplicaFault blame(int replica, ReplicaFault.Kind kind) {
         OperationId operation = new OperationId(fixture.alice.id(), 1);
         return new ReplicaFault(
-                kind, replica, Optional.of(operation), ByteString.EMPTY, List.of(), Optional.of(Reply.DONE));
+                kind,
+                new ReplicaKey(Identities.wellKnown("replica " + replica).id(), replica, "", false),
+                Optional.of(operation),
+                ByteString.EMPTY,
+                List.of(),
+                Optional.of(Reply.DONE));
     }
 
     @Test
