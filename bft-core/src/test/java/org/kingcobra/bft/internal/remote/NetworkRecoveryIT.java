@@ -24,6 +24,7 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -102,16 +103,21 @@ class NetworkRecoveryIT {
     }
 
     @Test
-    void clientsFollowTheGroupToAnotherKeyAndAddress(@TempDir Path folder) throws InterruptedException {
+    void clientsFollowTheGroupToAnotherKeyAndAddressOnceThatAddressWorks(@TempDir Path folder)
+            throws InterruptedException {
         try (ChronicleGroup group = new ChronicleGroup(folder, 1)) {
             group.start(0);
             Client client = group.client(ChronicleGroup.AUTHORITY);
             GroupAuthority authority = new GroupAuthority(client);
             Address elsewhere = FreeAddresses.next();
             assertEquals(0, append(client, "before"));
-            var unusedLearner = authority.add(5, ContractGroup.replica(5).id(), elsewhere.toString());
-            assertTrue(group.join(5, ChronicleGroup.options(5).withListen(elsewhere))
-                    .awaitReady(LoopbackGroup.WAIT));
+            var unusedLearner = authority.add(
+                    5, ContractGroup.replica(5).id(), FreeAddresses.next().toString());
+            ReplicaServer learner = group.join(5, ChronicleGroup.options(5).withListen(elsewhere));
+            await(() -> Clients.status(group.config, LoopbackGroup.WAIT).isUnreachable(5));
+            assertEquals(List.of(0), authority.configuration().voters(), "a wrong address gets no vote");
+            var unusedMove = authority.move(5, elsewhere.toString());
+            assertTrue(learner.awaitReady(LoopbackGroup.WAIT));
             assertEquals(List.of(5), authority.remove(0, true).voters());
             await(() -> !ContractSupport.agreedTime(client).isEmpty()
                     && !group.server(0).status().running());

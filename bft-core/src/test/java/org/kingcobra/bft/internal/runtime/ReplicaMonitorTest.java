@@ -59,6 +59,14 @@ class ReplicaMonitorTest {
     }
 
     @Test
+    void anUnreachableVoterUsesUpASpareFaultButShowsNoOutage() {
+        monitor.unreachable(List.of(99));
+        assertEquals("READY 1", after(1, 5, 5, 5, 5));
+        monitor.unreachable(VOTERS.subList(1, 3));
+        assertEquals("READY 0", after(1, 5, 5, 5, 5));
+    }
+
+    @Test
     void eachChangeOfHealthIsOneLogLine() {
         after(2, 5, SILENT, SILENT, SILENT);
         after(3, 5, 5, 5, 5);
