@@ -79,19 +79,26 @@ class ConvictionScenariosTest {
     }
 
     /** Replica 2 does not hear the restarted standby, and so never dials it. The Byzantine replica does not help either. */
-@Test
-void aStandbyTakesOverOnlyAfterAQuorumHasReachedIt() {
-List<Fault> faults = List.of(new Fault.Crash(4, 1, CrashPoint.AT_ONCE), new Fault.Restart(4, 100_000, DiskOutcome.SYNCED_PREFIX), new Fault.OneWay(THROUGHOUT, List.of(4), List.of(2)), new Fault.Byzantine(0, THROUGHOUT, Behaviour.FALSE_REPLIES));
-TreeSet<Long> voteMicros = new TreeSet<>();
-run(scenario(4, 1, 1, faults).with(new ClientLoad(1, 60, 1, 100_000)), event -> {
-if (event instanceof Sent sentEvent && sentEvent.from() == 4 && sentEvent.message() instanceof SimMessage.Ordering sent && sent.message() instanceof Message.VoteMessage) {
-voteMicros.add(sentEvent.atMicros());
-}
-});
-assertTrue(voteMicros.first() > HEAL_MICROS, () -> "it votes at " + voteMicros.first());
-}
+    @Test
+    void aStandbyTakesOverOnlyAfterAQuorumHasReachedIt() {
+        List<Fault> faults = List.of(
+                new Fault.Crash(4, 1, CrashPoint.AT_ONCE),
+                new Fault.Restart(4, 100_000, DiskOutcome.SYNCED_PREFIX),
+                new Fault.OneWay(THROUGHOUT, List.of(4), List.of(2)),
+                new Fault.Byzantine(0, THROUGHOUT, Behaviour.FALSE_REPLIES));
+        TreeSet<Long> voteMicros = new TreeSet<>();
+        run(scenario(4, 1, 1, faults).with(new ClientLoad(1, 60, 1, 100_000)), event -> {
+            if (event instanceof Sent sentEvent
+                    && sentEvent.from() == 4
+                    && sentEvent.message() instanceof SimMessage.Ordering sent
+                    && sent.message() instanceof Message.VoteMessage) {
+                voteMicros.add(sentEvent.atMicros());
+            }
+        });
+        assertTrue(voteMicros.first() > HEAL_MICROS, () -> "it votes at " + voteMicros.first());
+    }
 
-@Test
+    @Test
     void theSecondStandbyTakesOverWhileTheFirstIsDown() {
         Set<Integer> voters = new TreeSet<>();
         List<Fault> faults = List.of(
