@@ -108,28 +108,20 @@ public final class Backups {
      * @param changes see {@link #confirming}
      */
     public record OldGroup(
-            Optional<GroupConfig> config,
-            List<Identity> authority,
-            List<Path> histories,
-            Map<String, Optional<ClientId>> changes) {
-        /** An embedded group without an authority. */
-        public static final OldGroup EMBEDDED = new OldGroup(Optional.empty(), List.of(), List.of(), ImmutableMap.of());
-
+            Optional<GroupConfig> config, List<Identity> authority, Map<String, Optional<ClientId>> changes) {
         public OldGroup {
             authority = List.copyOf(authority);
-            histories = List.copyOf(histories);
             changes = ImmutableMap.copyOf(changes);
-            checkArgument(config.isPresent() || histories.isEmpty(), "a history needs the old group.yaml");
         }
 
         /** A group on several machines. */
         public static OldGroup of(GroupConfig config, Identity... authority) {
-            return new OldGroup(Optional.of(config), List.of(authority), List.of(), ImmutableMap.of());
+            return new OldGroup(Optional.of(config), List.of(authority), ImmutableMap.of());
         }
 
-        /** The same group with history folders, which may complete each other. A recovery also executes their batches after its source. */
-        public OldGroup withHistories(List<Path> folders) {
-            return new OldGroup(config, authority, folders, changes);
+        /** An embedded group, with the keys of its authority if it has one. Use only your own folder or backup of it. */
+        public static OldGroup embedded(Identity... authority) {
+            return new OldGroup(Optional.empty(), List.of(authority), ImmutableMap.of());
         }
 
         /**
@@ -140,7 +132,7 @@ public final class Backups {
         public OldGroup confirming(String party, Optional<ClientId> key) {
             Map<String, Optional<ClientId>> all = new TreeMap<>(changes);
             all.put(party, key);
-            return new OldGroup(config, authority, histories, all);
+            return new OldGroup(config, authority, all);
         }
     }
 
@@ -200,33 +192,29 @@ public final class Backups {
      * It keeps the authority, the client policy, and the names and
      * settings of the old {@code group.yaml}. Clients keep their keys, and move by getting the new file.
      *
-     * @param from a backup, one replica's folder, or a folder that holds several. It is only read
+     * @param from backups, or the owner's data folders. The longest one that verifies is used, and none is changed
      * @param mounts all services of the old group. They execute the batches after its last checkpoint again
-     * @throws IOException if the source is damaged or of another group, keys of the authority are missing, the mounts do not
+     * @throws IOException if no source verifies, keys of the authority are missing, the mounts do not
      *     fit, or the new folder is not empty or cannot be written
+     * @throws IllegalArgumentException if a quorum of the old group answers, unless it is split
      */
-    public static Recovery recover(Path from, OldGroup old, NewGroup successor, Mount... mounts) throws IOException {
+    public static Recovery recover(List<Path> from, OldGroup old, NewGroup successor, Mount... mounts)
+            throws IOException {
         return Replicas.load(Provider.class).recover(from, old, successor, List.of(mounts));
     }
 
     /**
      * Rebuilds a lost group's state for one party, as each party does for itself. Nothing is written.
      *
-     * @param from as for {@link #recover}. All parties need the same last batch, so they share one backup
+     * @param from the backups of all parties. The longest one that verifies is used, and those that do not cause warnings
      * @param old the party's own newest {@code group.yaml}, against which the source is verified
      * @param parties new cards, whose replicas have new keys. Each party keeps its own key, unless the caller
      *     {@linkplain OldGroup#confirming confirms} a change
      * @param rules the new group's rules. With those of {@code old}, it keeps a storage limit that was raised later
-     * @throws IOException if the source is damaged or of another group, or the mounts or the cards do not fit it
+     * @throws IOException if no backup verifies, a source is a folder, or the mounts or the cards do not fit
      */
     public static Rebuilt rebuild(
-            Path from, GroupConfig old, Consortium parties, GroupConfig.Rules rules, Mount... mounts)
-            throws IOException {
-        return rebuild(from, OldGroup.of(old), parties, rules, mounts);
-    }
-
-    /** The same, for an old group {@linkplain OldGroup#withHistories with histories} or changes. It needs its configuration, and no key. */
-    public static Rebuilt rebuild(Path from, OldGroup old, Consortium parties, GroupConfig.Rules rules, Mount... mounts)
+            List<Path> from, OldGroup old, Consortium parties, GroupConfig.Rules rules, Mount... mounts)
             throws IOException {
         checkArgument(old.config().isPresent(), "expected the old group.yaml");
         return Replicas.load(Provider.class).rebuild(from, old, parties, rules, List.of(mounts));
@@ -244,7 +232,7 @@ public final class Backups {
          * Signs the successor. Sign only one for each lost group, or two groups may give out the same coins.
          *
          * @param key the party's key in the lost group, or the key on its card if it has none
-         * @throws IllegalArgumentException if the keys are not those of one party
+         * @throws IllegalArgumentException if the keys are not those of one party, or a quorum of the old group still serves
          */
         Consent consent(Identity key, Identity replicaKey);
 
@@ -259,42 +247,20 @@ public final class Backups {
 
     /** The library's implementation of this class. It is looked up as a service, so the API imports no internals. */
     public interface Provider {
-        /**
-         * Implements {@link Backups#take(GroupConfig, Identity, Path, Pace)}.
-         *
-         * @throws IOException as that method does
-         * @throws InterruptedException as that method does
-         */
+        /** Implements {@link Backups#take(GroupConfig, Identity, Path, Pace)}. */
         Backup take(GroupConfig config, Identity key, Path file, Pace pace) throws IOException, InterruptedException;
 
-        /**
-         * Implements {@link Backups#take(ReplicaGroup, Path)}.
-         *
-         * @throws IOException as that method does
-         * @throws InterruptedException as that method does
-         */
+        /** Implements {@link Backups#take(ReplicaGroup, Path)}. */
         Backup take(ReplicaGroup group, Path file, Pace pace) throws IOException, InterruptedException;
 
-        /**
-         * Implements {@link Backups#recover(Path, int, GroupOptions, Mount...)}.
-         *
-         * @throws IOException as that method does
-         */
+        /** Implements {@link Backups#recover(Path, int, GroupOptions, Mount...)}. */
         Recovery recover(Path from, int n, GroupOptions options, List<Mount> mounts) throws IOException;
 
-        /**
-         * Implements {@link Backups#recover(Path, OldGroup, NewGroup, Mount...)}.
-         *
-         * @throws IOException as that method does
-         */
-        Recovery recover(Path from, OldGroup old, NewGroup successor, List<Mount> mounts) throws IOException;
+        /** Implements {@link Backups#recover(List, OldGroup, NewGroup, Mount...)}. */
+        Recovery recover(List<Path> from, OldGroup old, NewGroup successor, List<Mount> mounts) throws IOException;
 
-        /**
-         * Implements {@link Backups#rebuild}.
-         *
-         * @throws IOException as that method does
-         */
-        Rebuilt rebuild(Path from, OldGroup old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
+        /** Implements {@link Backups#rebuild}. */
+        Rebuilt rebuild(List<Path> from, OldGroup old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
                 throws IOException;
     }
 }

@@ -113,7 +113,7 @@ class ArchitectureTest {
             replica: bft crypto envelope execution governance log membership message order pool session state transfer wire
             backup: bft crypto envelope execution governance log membership message state transfer wire
             verify: backup bft crypto envelope execution idempotency log membership message receipt schema wire
-            history: backup bft crypto envelope execution membership message order receipt state transfer verify wire
+            history: backup bft crypto envelope execution log membership message order receipt state transfer verify wire
             net: bft crypto wire
             runtime: backup bft client crypto envelope execution history log logging membership message net order pool replica state transfer verify wire
             observe: bft idempotency runtime schema

@@ -214,13 +214,13 @@ public final class StandardServices {
 
     /** All services of a stored group, if they are the standard ones or the ledger alone. */
     public static Optional<List<Mount>> of(GroupRecord group) throws UsageException {
-        List<GroupRecord.ServiceRecord> recorded = group.services();
+        var recorded = group.services();
         if (recorded.size() == 1) {
             return ledgerOf(group).map(List::of);
         }
         return areStandard(group.settings())
                 ? Optional.of(mounts(group.settings()))
-                        .filter(mounts -> GroupRecord.ServiceRecord.of(mounts).containsAll(recorded))
+                        .filter(mounts -> GroupRecord.servicesOf(mounts).containsAll(recorded))
                 : Optional.empty();
     }
 
@@ -238,9 +238,9 @@ public final class StandardServices {
     /** The ledger of a stored group, if it has one. */
     public static Optional<Mount> ledgerOf(GroupRecord group) throws UsageException {
         try {
-            for (GroupRecord.ServiceRecord service : group.services()) {
-                if (service.name().equals(Ledger.NAME)) {
-                    return Optional.of(Ledger.mount(service.configuration()));
+            for (var service : group.services()) {
+                if (service.getName().equals(Ledger.NAME)) {
+                    return Optional.of(Ledger.mount(service.getConfiguration()));
                 }
             }
             return Optional.empty();

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.backup.GroupRecord.ServiceRecord;
+import org.kingcobra.bft.internal.backup.GroupRecord;
 
 class StandardServicesTest {
     @Test
@@ -15,7 +15,7 @@ class StandardServicesTest {
         all.put("supplyCap", "77");
         Map<String, String> founded = StandardServices.select("ledger,fusion", all);
         assertEquals(
-                ServiceRecord.of(StandardServices.mounts(StandardServices.select("ledger,fusion,court", all))),
-                ServiceRecord.of(StandardServices.mounts(StandardServices.extend(founded, "ledger,court"))));
+                GroupRecord.servicesOf(StandardServices.mounts(StandardServices.select("ledger,fusion,court", all))),
+                GroupRecord.servicesOf(StandardServices.mounts(StandardServices.extend(founded, "ledger,court"))));
     }
 }

@@ -4,32 +4,31 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.MultimapBuilder;
-import com.google.common.collect.Range;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
@@ -49,10 +48,8 @@ import org.kingcobra.bft.state.StateImage;
 public final class BackupFile {
     private static final byte[] MAGIC = "KingCobra backup 2\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** The name without the version. */
-    private static final int NAME_BYTES = MAGIC.length - 2;
-
     private static final int BUFFER_BYTES = 1 << 20;
+    private static final int ENTRY_BYTES_MAX = 64 << 20;
 
     /** A {@code BackupHeaderProto}. It comes first. */
     private static final byte HEADER = 1;
@@ -69,7 +66,38 @@ public final class BackupFile {
     /** The root of a tile file, and its content. */
     private static final byte TILE = 6;
 
+    /**
+     * The input of a replay.
+     *
+     * @param snapshot empty for the genesis
+     * @param heads the chain heads and the checksums of writes that replicas had after some batches. Nothing certifies them
+     */
+    public record Contents(
+            Optional<Recovered.Snapshot> snapshot, List<Message.Decided> decisions, List<HeadProto> heads) {}
+
     private BackupFile() {}
+
+    /** Writes the contents, with the tile files of the restored state. */
+    public static Backups.Backup write(Path file, GroupRecord group, StoredGroup.Restored state, Contents contents)
+            throws IOException {
+
+        try (Writer out = new Writer(file, group, state.historyId(), contents.heads())) {
+            long last = contents.decisions().size();
+            for (Message.Decided decided : contents.decisions()) {
+                out.decision(decided);
+            }
+            if (contents.snapshot().isPresent()) {
+                Recovered.Snapshot snapshot = contents.snapshot().get();
+                last += snapshot.sequence();
+                out.checkpoint(snapshot.checkpoint(), snapshot.state().summary());
+                for (Page page : snapshot.state().pages()) {
+                    out.page(page.bytes());
+                }
+                StoredGroup.forEachTile(snapshot.state(), state.executor().tiles(), out::tile);
+            }
+            return new Backups.Backup(group.genesis().groupId(), state.historyId(), last, out.finish());
+        }
+    }
 
     /** Writes under another name first, so that the file is either whole or absent. Only its owner may read it. */
     static final class Writer implements Closeable {
@@ -80,6 +108,9 @@ public final class BackupFile {
         private final DataOutputStream out;
 
         Writer(Path file, GroupRecord group, Digest historyId, List<HeadProto> heads) throws IOException {
+            if (Files.exists(file)) {
+                throw new IOException(file + " exists, and a backup never overwrites a file: choose another name");
+            }
             this.file = file.toAbsolutePath();
             this.draft =
                     Files.createTempFile(requireNonNull(this.file.getParent()), file.getFileName() + ".", ".partial");
@@ -140,129 +171,74 @@ public final class BackupFile {
         }
     }
 
-    /** Whether a path is a file that begins as a backup of any version does. */
+    /** Whether a path is a file that begins as a backup does. */
     public static boolean isBackup(Path path) throws IOException {
         if (!Files.isRegularFile(path)) {
             return false;
         }
         try (InputStream in = Files.newInputStream(path)) {
-            return Arrays.equals(in.readNBytes(NAME_BYTES), Arrays.copyOf(MAGIC, NAME_BYTES));
+            return Arrays.equals(in.readNBytes(MAGIC.length), MAGIC);
         }
     }
 
     /** Reads a backup. Its pages and tile files stay in the file. */
+    @SuppressWarnings("IllegalCatch") // No forged file may end a recovery from the others.
     static StoredHistory read(Path file) throws IOException {
-        verify(file);
-        try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-            Reader reader = new Reader(file);
-            long end = in.length() - Digest.BYTES;
-            in.seek(MAGIC.length);
-            while (in.getFilePointer() < end) {
+        MessageDigest sha256 = Digest.newSha256();
+        FileChannel channel = FileChannel.open(file);
+        ListMultimap<Byte, FilePage> entries =
+                MultimapBuilder.treeKeys().arrayListValues().build();
+        try (var in = new DataInputStream(
+                new DigestInputStream(new BufferedInputStream(Files.newInputStream(file)), sha256))) {
+            checkArgument(Arrays.equals(in.readNBytes(MAGIC.length), MAGIC), "it begins differently");
+            for (long at = MAGIC.length, end = channel.size() - Digest.BYTES; at < end; ) {
                 byte kind = in.readByte();
                 int length = in.readInt();
-                checkArgument(length >= 0 && length <= end - in.getFilePointer(), "an entry reaches beyond its end");
-                reader.entry(kind, length, in);
+                at += 1L + Integer.BYTES + length;
+                checkArgument(
+                        length >= (kind == TILE ? Digest.BYTES : 0) && length <= ENTRY_BYTES_MAX && at <= end,
+                        "an entry has a wrong length");
+                entries.put(kind, new FilePage(file, channel, at - length, length, Digest.of(in.readNBytes(length))));
             }
-            return reader.result();
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            throw new IOException(file + " is malformed (" + e.getMessage() + "): use another backup", e);
+            checkArgument(Arrays.equals(sha256.digest(), in.readNBytes(Digest.BYTES)), "its checksum does not match");
+            return decode(file, entries);
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw new IOException(
+                    file + " is damaged, truncated or not a backup of this release: " + e.getMessage(), e);
         }
     }
 
-    private static void verify(Path file) throws IOException {
-        MessageDigest sha256 = Digest.newSha256();
-        long left = Files.size(file) - Digest.BYTES - MAGIC.length;
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] magic = in.readNBytes(MAGIC.length);
-            sha256.update(magic);
-            byte[] buffer = new byte[BUFFER_BYTES];
-            for (int read = 1; left > 0 && read > 0; left -= read) {
-                read = in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length));
-                sha256.update(buffer, 0, read);
-            }
-            if (!Arrays.equals(sha256.digest(), in.readNBytes(Digest.BYTES))) {
-                throw new IOException(file
-                        + " is damaged, truncated or not a backup: its checksum does not match. Use another" + " copy");
-            } else if (!Arrays.equals(magic, MAGIC)) {
-                throw new IOException(file + " is a backup of another format: read it with the release that wrote it");
-            }
-        }
+    private static StoredHistory decode(Path file, ListMultimap<Byte, FilePage> entries) throws IOException {
+        BackupHeaderProto header = BackupHeaderProto.parseFrom(only(entries.get(HEADER)));
+        Optional<Certificate> checkpoint = entries.containsKey(CHECKPOINT)
+                ? MessageCodec.decodeCertificate(CertificateProto.parseFrom(only(entries.get(CHECKPOINT))))
+                : Optional.empty();
+        List<Page> pages = entries.get(PAGE).stream().map(Page::from).toList();
+        // The batches stay in the file until they are executed.
+        Contents contents = new Contents(
+                checkpoint.map(
+                        signed -> new Recovered.Snapshot(signed, new StateImage(only(entries.get(SUMMARY)), pages))),
+                Lists.transform(
+                        entries.get(DECISION), entry -> decided(entry.bytes()).orElseThrow()),
+                header.getHeadsList());
+        List<Certificate> decisions = List.copyOf(Lists.transform(contents.decisions(), Message.Decided::certificate));
+        Map<Digest, FilePage> tiles = new TreeMap<>();
+        entries.get(TILE)
+                .forEach(tile -> tiles.put(new Digest(ByteString.copyFrom(tile.unverified(0, Digest.BYTES))), tile));
+        long last = checkpoint.map(Certificate::sequence).orElse(0L) + decisions.size();
+        return new StoredHistory(
+                file,
+                GroupRecord.decode(header.getGroup()),
+                new Digest(header.getHistory()),
+                new StoredHistory.Extent(checkpoint, last, 0, decisions),
+                () -> contents,
+                root -> tiles.containsKey(root) ? tiles.get(root).bytes().substring(Digest.BYTES) : ByteString.EMPTY);
     }
 
-    /** Collects the entries of one file. */
-    private static final class Reader {
-        private final Path file;
-        private final FileChannel channel;
-        private final List<Message.Decided> decisions = new ArrayList<>();
-        private final List<Page> pages = new ArrayList<>();
-        private final Map<Digest, Range<Long>> tiles = new TreeMap<>();
-        private BackupHeaderProto header = BackupHeaderProto.getDefaultInstance();
-        private Optional<Certificate> checkpoint = Optional.empty();
-        private ByteString summary = ByteString.EMPTY;
-
-        Reader(Path file) throws IOException {
-            this.file = file;
-            this.channel = FileChannel.open(file);
-        }
-
-        void entry(byte kind, int length, RandomAccessFile in) throws IOException {
-            long end = in.getFilePointer() + length;
-            ByteString payload = read(in, kind == TILE ? Math.min(length, Digest.BYTES) : length);
-            switch (kind) {
-                case HEADER -> header = BackupHeaderProto.parseFrom(payload);
-                case DECISION ->
-                    decisions.add(decided(payload)
-                            .orElseThrow(() -> new IllegalArgumentException("a decision is unreadable")));
-                case CHECKPOINT ->
-                    checkpoint = Optional.of(MessageCodec.decodeCertificate(CertificateProto.parseFrom(payload))
-                            .orElseThrow(() -> new IllegalArgumentException("its certificate is unreadable")));
-                case SUMMARY -> summary = payload;
-                case PAGE ->
-                    pages.add(Page.from(new FilePage(file, channel, end - length, length, Digest.of(payload))));
-                case TILE -> tiles.put(new Digest(payload), Range.closedOpen(in.getFilePointer(), end));
-                default -> throw new IllegalArgumentException("it has an entry of kind " + kind);
-            }
-            in.seek(end);
-        }
-
-        StoredHistory result() {
-            ListMultimap<Long, HeadProto> heads =
-                    MultimapBuilder.treeKeys().arrayListValues().build();
-
-            header.getHeadsList().forEach(head -> heads.put(head.getSequence(), head));
-            StoredHistory.Contents contents = new StoredHistory.Contents(
-                    checkpoint.map(certificate -> new Recovered.Snapshot(certificate, new StateImage(summary, pages))),
-                    decisions,
-                    heads);
-            long sequence = checkpoint.map(Certificate::sequence).orElse(0L) + decisions.size();
-            return new StoredHistory(
-                    file,
-                    GroupRecord.decode(header.getGroup()),
-                    new Digest(header.getHistory()),
-                    new StoredHistory.Extent(
-                            checkpoint.map(Certificate::sequence).orElse(0L), sequence, sequence, List.of()),
-                    () -> contents,
-                    this::tileFile);
-        }
-
-        private ByteString tileFile(Digest root) {
-            Range<Long> range = tiles.get(root);
-            if (range == null) {
-                return ByteString.EMPTY;
-            }
-            try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-                in.seek(range.lowerEndpoint());
-                return read(in, (int) (range.upperEndpoint() - range.lowerEndpoint()));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        private static ByteString read(RandomAccessFile in, int length) throws IOException {
-            byte[] bytes = new byte[length];
-            in.readFully(bytes);
-            return UnsafeByteOperations.unsafeWrap(bytes);
-        }
+    private static ByteString only(List<FilePage> entries) {
+        checkArgument(entries.size() == 1, "an entry is missing or repeated");
+        return entries.get(0).bytes();
     }
 
     /** Empty if the bytes are no DECIDED message. */

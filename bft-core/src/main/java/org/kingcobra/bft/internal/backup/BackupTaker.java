@@ -3,12 +3,10 @@ package org.kingcobra.bft.internal.backup;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -119,9 +117,6 @@ public final class BackupTaker {
      * @param timeout how long it retries after the first attempt has failed
      */
     public Backups.Backup take(Path file, Duration timeout) throws IOException, InterruptedException {
-        if (Files.exists(file)) {
-            throw new IOException(file + " exists, and a backup never overwrites a file: choose another name");
-        }
         Stopwatch failing = Stopwatch.createUnstarted(donors.ticker());
         while (true) {
             try {
@@ -190,12 +185,12 @@ public final class BackupTaker {
                         BackupResponse::getServicesList,
                         asked.size().oneCorrect())
                 .orElse(List.of());
-        group = group.with(chain, Lists.transform(services, GroupRecord.ServiceRecord::decode));
+        group = group.with(chain, services);
         if (configuration != asked.number() || responses.size() < asked.size().quorum()) {
             throw new Unavailable(
                     "a backup needs " + asked.size().quorum()
                             + " replicas that have a quorum and vote in one history, but only " + responses.size()
-                            + " do. Run 'kingcobra status'. Without a quorum, 'kingcobra recover' still reads a replica's folder");
+                            + " do. Run 'kingcobra status'. Without a quorum, 'kingcobra backup --from' converts a replica's folder for 'kingcobra recover'");
         }
         waitedNanos.clear();
         responses.keySet().forEach(replica -> waitedNanos.put(replica, 0L));

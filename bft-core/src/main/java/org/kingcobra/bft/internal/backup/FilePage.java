@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.backup;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
@@ -77,13 +81,20 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
         }
     }
 
-    /** Keeps each tile file that a reader's replay writes as one page. */
+    /** Keeps each tile file that a reader's replay writes as one page, and takes the others from its source. */
     static final class ScratchFiles implements TileStore {
-        private final PageStore pages;
-        private final Map<Digest, Page> files = new TreeMap<>();
+        /** Reading in order needs one tile file of each tier at a time. */
+        private static final int CACHED_FILES = 4;
 
-        ScratchFiles(PageStore pages) {
-            this.pages = pages;
+        private final PageStore pages = new Scratch();
+        private final Map<Digest, Page> files = new TreeMap<>();
+        private final LoadingCache<Digest, ByteString> found;
+
+        ScratchFiles(Function<Digest, ByteString> source) {
+            found = CacheBuilder.newBuilder()
+                    .concurrencyLevel(1)
+                    .maximumSize(CACHED_FILES)
+                    .build(CacheLoader.from(source::apply));
         }
 
         @Override
@@ -94,7 +105,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
         @Override
         public ByteString read(Digest root, int offset, int length) {
             Page file = files.get(root);
-            return file == null ? ByteString.EMPTY : TileStore.slice(file.bytes(), offset, length);
+            return TileStore.slice(file == null ? found.getUnchecked(root) : file.bytes(), offset, length);
         }
 
         @Override

@@ -33,31 +33,21 @@ public record GroupRecord(
         Genesis genesis,
         ConfigurationChain chain,
         GroupConfig.Rules rules,
-        List<ServiceRecord> services,
+        List<ServiceRecordProto> services,
         SortedMap<String, String> settings) {
     /** The name of its file in a replica's folder. */
     public static final String FILE = "group";
 
-    /** The data that a tool needs to mount a service again. */
-    public record ServiceRecord(int tag, String name, ByteString configuration) {
-        public static List<ServiceRecord> of(List<Mount> mounts) {
-            return mounts.stream()
-                    .sorted(Comparator.comparingInt(Mount::tag))
-                    .map(mount -> new ServiceRecord(mount.tag(), mount.name(), mount.configuration()))
-                    .toList();
-        }
-
-        public ServiceRecordProto encode() {
-            return ServiceRecordProto.newBuilder()
-                    .setTag(tag)
-                    .setName(name)
-                    .setConfiguration(configuration)
-                    .build();
-        }
-
-        static ServiceRecord decode(ServiceRecordProto encoded) {
-            return new ServiceRecord(encoded.getTag(), encoded.getName(), encoded.getConfiguration());
-        }
+    /** The data that a tool needs to mount these services again. */
+    public static List<ServiceRecordProto> servicesOf(List<Mount> mounts) {
+        return mounts.stream()
+                .sorted(Comparator.comparingInt(Mount::tag))
+                .map(mount -> ServiceRecordProto.newBuilder()
+                        .setTag(mount.tag())
+                        .setName(mount.name())
+                        .setConfiguration(mount.configuration())
+                        .build())
+                .toList();
     }
 
     public GroupRecord {
@@ -70,7 +60,7 @@ public record GroupRecord(
         this(genesis, ConfigurationChain.of(genesis), rules, List.of(), ImmutableSortedMap.of());
     }
 
-    public GroupRecord with(ConfigurationChain known, List<ServiceRecord> mounted) {
+    public GroupRecord with(ConfigurationChain known, List<ServiceRecordProto> mounted) {
         return new GroupRecord(genesis, known, rules, mounted, settings);
     }
 
@@ -79,13 +69,13 @@ public record GroupRecord(
         return new GroupRecord(config.genesis(), config.chain(), config.rules(), List.of(), config.services());
     }
 
-    /** This record, with the longer chain of the two, and with the other's services if it has none. */
-    GroupRecord completedBy(GroupRecord other) {
+    /** This record, with those links of another chain that provably continue its own. */
+    GroupRecord knowing(ConfigurationChain other) {
         ConfigurationChain longer = chain;
-        for (ByteString page : other.chain.pages().values()) {
+        for (ByteString page : other.pages().values()) {
             longer = longer.extendedBy(page, Ed25519.fastest());
         }
-        return with(longer, services.isEmpty() ? other.services : services);
+        return with(longer, services);
     }
 
     /** The part of a group's rules that decides what a batch executes. */
@@ -137,7 +127,7 @@ public record GroupRecord(
                         .setBatchEnvelopesMax(rules.batchEnvelopesMax())
                         .setEnvelopeBytesMax(rules.envelopeBytesMax())
                         .setStoredMebibytesMax(rules.storedMebibytesMax()))
-                .addAllServices(Lists.transform(services, ServiceRecord::encode))
+                .addAllServices(services)
                 .addAllSettings(settings.entrySet().stream()
                         .map(setting -> SettingProto.newBuilder()
                                 .setName(setting.getKey())
@@ -185,7 +175,7 @@ public record GroupRecord(
                         rules.getBatchEnvelopesMax(),
                         rules.getEnvelopeBytesMax(),
                         rules.getStoredMebibytesMax()),
-                encoded.getServicesList().stream().map(ServiceRecord::decode).toList(),
+                encoded.getServicesList(),
                 settings);
     }
 }

@@ -1,13 +1,8 @@
 package org.kingcobra.bft.internal.backup;
 
-import static java.util.Objects.requireNonNull;
-
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
-import com.google.common.collect.MultimapBuilder;
 import com.google.protobuf.ByteString;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +12,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.LogSalvage;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
@@ -41,47 +37,51 @@ record StoredHistory(
         GroupRecord group,
         Digest historyId,
         Extent extent,
-        Supplier<Contents> contents,
+        Supplier<BackupFile.Contents> contents,
         Function<Digest, ByteString> tiles) {
     /**
      * How far the files claim to reach.
      *
-     * @param checkpoint the sequence of the snapshot; 0 for the genesis
+     * @param snapshot the certificate of its checkpoint; empty for the genesis
      * @param decided the last of the decisions that follow it without a gap
      * @param voted the highest batch that the files know of
-     * @param certificates of all decisions and checkpoints in a log; none for a backup, which is alone
+     * @param decisions the certificates of all decisions in the files
      */
-    record Extent(long checkpoint, long decided, long voted, List<Certificate> certificates) {}
+    record Extent(Optional<Certificate> snapshot, long decided, long voted, List<Certificate> decisions) {
+        long checkpoint() {
+            return snapshot.map(Certificate::sequence).orElse(0L);
+        }
 
-    /**
-     * The input of a replay.
-     *
-     * @param snapshot empty for the genesis, and also if it is lost
-     * @param heads the chain heads and the checksums of writes that replicas had after some batches. Nothing certifies them
-     */
-    record Contents(
-            Optional<Recovered.Snapshot> snapshot,
-            List<Message.Decided> decisions,
-            ListMultimap<Long, HeadProto> heads) {}
+        long configuration() {
+            return snapshot.map(
+                            signed -> Membership.configurationOf(signed.slot().membership()))
+                    .orElse(0L);
+        }
+    }
+
+    boolean isBackup() {
+        return !Files.isDirectory(source);
+    }
 
     /** The candidates that a folder with a log offers: one for each snapshot, and one from the genesis. */
-    static List<StoredHistory> inFolder(Path folder, Path replica, Map<Digest, GroupRecord> groups) {
-        LogSalvage log = new LogSalvage(new ReadOnlyStorage(folder));
-        ReadOnlyStorage tiles = new ReadOnlyStorage(replica);
+    static List<StoredHistory> inFolder(Path folder, Optional<GroupRecord> known) {
+        ReadOnlyStorage files = new ReadOnlyStorage(folder);
+        ReadOnlyStorage replica = new ReadOnlyStorage(SetAsideFolder.replicaOf(folder));
+        LogSalvage log = new LogSalvage(files);
+        List<GroupRecord> groups = new ArrayList<>();
+        GroupRecord.fromFile(files.read(GroupRecord.FILE)).ifPresent(groups::add);
+        GroupRecord.fromFile(replica.read(GroupRecord.FILE)).ifPresent(groups::add);
+        known.ifPresent(groups::add);
+        Function<Digest, ByteString> tiles = root -> replica.readTile(root.toString(), 0, Integer.MAX_VALUE);
         List<StoredHistory> found = new ArrayList<>();
         for (ByteString bytes : log.owners()) {
-            Optional<LogOwner> owner = LogOwner.decode(bytes).filter(known -> groups.containsKey(known.group()));
-            if (owner.isPresent()) {
-                GroupRecord group = requireNonNull(groups.get(owner.get().group()));
-                for (Extent extent : extents(log, bytes)) {
-                    found.add(new StoredHistory(
-                            folder,
-                            group,
-                            owner.get().historyId(),
-                            extent,
-                            () -> read(log, bytes, extent),
-                            root -> tiles.readTile(root.toString(), 0, Integer.MAX_VALUE)));
-                }
+            Optional<LogOwner> owner = LogOwner.decode(bytes);
+            Optional<GroupRecord> group = owner.flatMap(named -> groups.stream()
+                    .filter(each -> each.genesis().groupId().equals(named.group()))
+                    .findFirst());
+            for (Extent extent : group.isPresent() ? extents(log, bytes) : List.<Extent>of()) {
+                found.add(new StoredHistory(
+                        folder, group.get(), owner.get().historyId(), extent, () -> read(log, bytes, extent), tiles));
             }
         }
         return found;
@@ -89,40 +89,33 @@ record StoredHistory(
 
     private static List<Extent> extents(LogSalvage log, ByteString owner) {
         Map<Long, Certificate> decided = Maps.transformValues(decisions(log, owner), Message.Decided::certificate);
-        List<Certificate> certificates =
-                ImmutableList.copyOf(Iterables.concat(log.checkpoints(owner), decided.values()));
         long voted = log.highestSequence(owner);
-        return LongStream.concat(log.checkpoints(owner).stream().mapToLong(Certificate::sequence), LongStream.of(0))
-                .mapToObj(checkpoint -> {
-                    long last = checkpoint;
+        return Stream.concat(
+                        log.checkpoints(owner).stream().map(Optional::of), Stream.of(Optional.<Certificate>empty()))
+                .map(checkpoint -> {
+                    long last = checkpoint.map(Certificate::sequence).orElse(0L);
                     while (decided.containsKey(last + 1)) {
                         last++;
                     }
-                    return new Extent(checkpoint, last, voted, certificates);
+                    return new Extent(checkpoint, last, voted, List.copyOf(decided.values()));
                 })
                 .toList();
     }
 
-    private static Contents read(LogSalvage log, ByteString owner, Extent extent) {
-        ListMultimap<Long, HeadProto> heads =
-                MultimapBuilder.treeKeys().arrayListValues().build();
+    private static BackupFile.Contents read(LogSalvage log, ByteString owner, Extent extent) {
+        List<HeadProto> heads = new ArrayList<>();
         log.forEachRecord(owner, entry -> {
             if (entry instanceof LogRecord.Executed executed && !executed.isRetraction()) {
-                heads.put(
-                        executed.sequence(),
-                        HeadProto.newBuilder()
-                                .setChainHead(executed.chainHead().bytes())
-                                .setWritesAfter(executed.sequence() - 1)
-                                .setWrites(LogRecord.Executed.sumOf(executed.checksums()))
-                                .build());
+                heads.add(HeadProto.newBuilder()
+                        .setSequence(executed.sequence())
+                        .setChainHead(executed.chainHead().bytes())
+                        .setWritesAfter(executed.sequence() - 1)
+                        .setWrites(LogRecord.Executed.sumOf(executed.checksums()))
+                        .build());
             }
         });
-        return new Contents(
-                log.snapshot(owner, extent.checkpoint),
-                List.copyOf(decisions(log, owner)
-                        .subMap(extent.checkpoint, false, extent.decided, true)
-                        .values()),
-                heads);
+        var later = decisions(log, owner).subMap(extent.checkpoint(), false, extent.decided, true);
+        return new BackupFile.Contents(log.snapshot(owner, extent.checkpoint()), List.copyOf(later.values()), heads);
     }
 
     /** The decisions whose batches are there too. A batch is logged once, with the replica's WRITE or with the decision. */

@@ -3,8 +3,6 @@ package org.kingcobra.bft.internal.backup;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.ArrayDeque;
-import java.util.List;
 import java.util.SortedMap;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -17,13 +15,10 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.internal.transfer.Snapshot;
-import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.bft.state.StoredTiles;
 
 /**
  * A new group that continues an old one's state. Its first checkpoint holds the old services' state, and the new
@@ -44,8 +39,7 @@ public final class Successor {
         this.old = old;
         long sequence = firstSequence(old.sequence(), group.rules());
         state = old.handOver(group.genesis(), GroupRecord.executionLimits(group.rules()), sequence, clockMicros);
-        digest = Snapshot.manifest(state, Snapshot.index(state.pages(), TransferSettings.DEFAULT.chunkBytes()))
-                .digest();
+        digest = StoredGroup.digestOf(state);
         signers = Membership.first(group.chain(), Ed25519.fastest());
         slot = signers.slot(0, sequence);
     }
@@ -88,18 +82,7 @@ public final class Successor {
      * @throws IOException if a tile file is lost, or the storage has no space
      */
     public void seed(int replica, SortedMap<Integer, ByteString> votes, Storage storage) throws IOException {
-        StoredTiles tiles = old.tiles();
-        ArrayDeque<StoredTiles.FileId> missing = new ArrayDeque<>(tiles.topFiles());
-        while (!missing.isEmpty()) {
-            StoredTiles.FileId id = missing.removeLast();
-            ByteString file = tiles.file(id.root())
-                    .orElseThrow(
-                            () -> new IOException(
-                                    "the tile file " + id.root()
-                                            + " is lost or damaged: copy it from the folder 'tiles' of any other replica, or recover from a backup"));
-            require(storage.writeTile(id.root().toString(), file));
-            missing.addAll(id.tier() == 0 ? List.of() : tiles.children(id, file).orElseThrow());
-        }
+        StoredGroup.forEachTile(state, old.tiles(), (root, file) -> require(storage.writeTile(root.toString(), file)));
         Digest id = group.genesis().groupId();
         require(ReplicaLog.seed(
                 storage,

@@ -97,6 +97,10 @@ public final class CertifiedHistory {
         return isEqual && receipt.isValid() ? Confirmation.CONFIRMED : Confirmation.UNPROVEN;
     }
 
+    CertifiedHistory between(long firstBatch, long lastBatch) {
+        return new CertifiedHistory(spans, trusted, firstBatch, lastBatch);
+    }
+
     HistoryProof.Span newest() {
         return spans.get(spans.size() - 1);
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.OperationId;
@@ -24,6 +25,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.backup.BackupFile;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.backup.Successor;
@@ -34,8 +36,10 @@ import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.BatchRangeIndex.Piece;
+import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.wire.HeadProto;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
 
@@ -106,18 +110,13 @@ public final class HistoryReplay {
     private final List<Mount> mounts;
     private final Listener listener;
 
-    /** A recovery may answer the batches after the last checkpoint anew. */
-    private final Optional<RebuiltBatches> rebuilt;
-
     /** Unlike the common pool, it has a thread for each core. Signatures take most of the time. */
     private final ForkJoinPool verifiers = new ForkJoinPool();
 
-    private HistoryReplay(
-            CertifiedHistory history, List<Mount> mounts, Listener listener, Optional<RebuiltBatches> rebuilt) {
+    private HistoryReplay(CertifiedHistory history, List<Mount> mounts, Listener listener) {
         this.history = history;
         this.mounts = mounts;
         this.listener = listener;
-        this.rebuilt = rebuilt;
     }
 
     /**
@@ -130,16 +129,40 @@ public final class HistoryReplay {
     public static Result run(
             CertifiedHistory history, Optional<BatchExecutor> start, List<Mount> mounts, Listener listener)
             throws IOException {
-        return new HistoryReplay(history, mounts, listener, Optional.empty()).runFrom(start);
+        return new HistoryReplay(history, mounts, listener).runFrom(start);
     }
 
-    /** For a recovery: brings a state to the end of the folders, and returns why that may not be the group's end. */
-    public static Optional<String> catchUp(
-            BatchExecutor state, List<Path> folders, GroupConfig group, RebuiltBatches rebuilt) throws IOException {
+    /**
+     * Continues a state with the later batches of history folders, for a backup. A history drops the signatures of batches that a
+     * checkpoint covers. So the state's executor runs up to the newest checkpoint, whose certificate then covers its snapshot.
+     */
+    public static BackupFile.Contents extend(
+            StoredGroup.Restored old, List<Path> folders, GroupConfig group, Consumer<String> warnings)
+            throws IOException {
         Listener nobody = new Listener() {};
+        BatchExecutor state = old.executor();
         CertifiedHistory later = CertifiedHistory.prove(folders, group, state.sequence() + 1, TO_THE_END, nobody);
-        new HistoryReplay(later, List.of(), nobody, Optional.of(rebuilt)).runFrom(Optional.of(state));
-        return later.shortfall();
+        later.shortfall().ifPresent(reason -> warnings.accept("The history may be longer: " + reason + "."));
+        Optional<Recovered.Snapshot> snapshot = old.contents().snapshot();
+        List<Message.Decided> decisions = new ArrayList<>(old.contents().decisions());
+        List<HeadProto> heads = new ArrayList<>(old.contents().heads());
+        if (later.signedAnswersUntil() > state.sequence()) {
+            Certificate signed = later.newest().checkpoint().orElseThrow().certificate();
+            run(later.between(state.sequence() + 1, signed.sequence()), Optional.of(state), List.of(), nobody);
+            snapshot = Optional.of(new Recovered.Snapshot(signed, state.snapshot()));
+            decisions.clear();
+            if (!StoredGroup.digestOf(snapshot.get().state()).equals(signed.digest())) {
+                throw new DiffersException("the given services do not reach the signed state" + USE_THE_RELEASE);
+            }
+        }
+        CertifiedHistory rest = later.between(state.sequence() + 1, TO_THE_END);
+        for (Piece<Path> piece : rest.piecesOf(rest.newest())) {
+            for (BatchRange.Step step : rest.read(piece).steps()) {
+                decisions.add(new Message.Decided(step.decision().orElseThrow(), step.batch()));
+                heads.add(step.after().encode());
+            }
+        }
+        return new BackupFile.Contents(snapshot, decisions, heads);
     }
 
     private Result runFrom(Optional<BatchExecutor> start) throws IOException {
@@ -248,22 +271,12 @@ public final class HistoryReplay {
             throws HistoryException {
         long sequence = step.after().sequence();
         List<Call> calls = new ArrayList<>();
-        Digest before = executor.chainHead();
         Execution execution = executor.apply(
                 new DecidedBatch(
                         sequence, step.batch().envelopes(), step.batch().digests()),
                 (id, request, reply) -> calls.add(
                         new Call(id, executor.requester(id.client()), executor.agreedTimeMicros(), request, reply)));
-        if (rebuilt.isPresent() && !history.hasSignedAnswers(sequence)) {
-            rebuilt.get()
-                    .executed(
-                            before,
-                            step.batch(),
-                            execution,
-                            List.of(HeadProto.newBuilder()
-                                    .setChainHead(step.after().head().bytes())
-                                    .build()));
-        } else if (!execution.chainHead().equals(step.after().head())) {
+        if (!execution.chainHead().equals(step.after().head())) {
             throw new DiffersException(
                     "in batch " + sequence + " the given services answer differently than the history records"
                             + execution.failures().stream()

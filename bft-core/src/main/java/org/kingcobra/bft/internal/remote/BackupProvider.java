@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.remote;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
@@ -10,6 +9,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +21,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.backup.BackupTaker;
 import org.kingcobra.bft.internal.backup.GroupRecord;
@@ -88,8 +91,8 @@ public final class BackupProvider implements Backups.Provider {
         checkArgument(
                 options.nonce().isEmpty(), "expected options without a genesis: a recovered group gets a new genesis");
         Path folder = options.folder().get().path();
-        requireNew(folder, from);
-        LostGroup lost = new LostGroup(from, Backups.OldGroup.EMBEDDED, mounts);
+        requireNew(folder, List.of(from));
+        LostGroup lost = new LostGroup(List.of(from), Optional.empty(), mounts);
         Optional<Authority> authority = lost.chain().newest().authority();
         if (authority.isPresent() && !authority.equals(options.authority().map(Authority::of))) {
             throw new IOException(
@@ -108,18 +111,23 @@ public final class BackupProvider implements Backups.Provider {
     }
 
     @Override
-    public Backups.Recovery recover(Path from, Backups.OldGroup known, Backups.NewGroup target, List<Mount> mounts)
-            throws IOException {
+    public Backups.Recovery recover(
+            List<Path> from, Backups.OldGroup known, Backups.NewGroup target, List<Mount> mounts) throws IOException {
         requireNew(target.folder(), from);
-        LostGroup lost = new LostGroup(from, known, mounts);
+        LostGroup lost = new LostGroup(from, known.config(), mounts);
         Configuration last = lost.chain().newest();
+        ByteString nonce = lost.old.group().genesis().nonce();
+        if (known.config().isEmpty() && lost.old.group().rules().commitIn(nonce).equals(nonce)) {
+            throw new IOException("the group was not embedded: specify its group.yaml with --config or OldGroup.of");
+        }
         requireOwner(last, known.authority());
+        known.config().ifPresent(networked -> requireStopped(lost.config()));
         Optional<Identity> made = last.authority().isPresent() ? Optional.empty() : Optional.of(Identities.generate());
         Authority authority =
                 last.authority().orElseGet(() -> Authority.of(made.orElseThrow().id()));
         long clockMicros = nowMicros();
         Optional<Succession> succession =
-                known.config().filter(unused -> made.isEmpty()).map(old -> lost.succession(old, clockMicros));
+                known.config().filter(unused -> made.isEmpty()).map(old -> lost.succession(clockMicros));
 
         SortedMap<Integer, Address> addresses = new TreeMap<>();
         (target.replicas().isEmpty() ? addressesOf(last, known) : target.replicas())
@@ -148,7 +156,7 @@ public final class BackupProvider implements Backups.Provider {
                 ConfigurationChain.of(genesis),
                 rules,
                 addresses,
-                known.config().map(GroupConfig::services).orElse(ImmutableSortedMap.of()),
+                lost.settings(),
                 target.folder(),
                 Optional.of(genesis.groupId()),
                 succession.map(unsigned -> unsigned.with(consents)));
@@ -168,9 +176,22 @@ public final class BackupProvider implements Backups.Provider {
 
     @Override
     public Backups.Rebuilt rebuild(
-            Path from, Backups.OldGroup old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
+            List<Path> from, Backups.OldGroup old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
             throws IOException {
-        return new PartyRecovery(new LostGroup(from, old, mounts), old, parties, rules);
+        return new PartyRecovery(from, old, parties, rules, mounts, BackupProvider::requireStopped);
+    }
+
+    /** Two groups would give out the same coins. But a group that is split has no quorum, although its replicas answer. */
+    private static void requireStopped(GroupConfig old) {
+        GroupStatus status = Clients.status(old, Duration.ofSeconds(5));
+        long answering = status.replicas().stream()
+                .filter(each -> each.votes() && each.report().isPresent())
+                .count();
+        checkArgument(
+                answering < status.size().quorum()
+                        || status.split().filter(Split::isOfTheService).isPresent(),
+                "a quorum of the old group still answers. To practice, use 'kingcobra recover --rehearse'."
+                        + " To replace the group, stop its clients, take a last backup if you can, and stop its replicas");
     }
 
     private static long nowMicros() {
@@ -192,8 +213,10 @@ public final class BackupProvider implements Backups.Provider {
         return addresses;
     }
 
-    private static void requireNew(Path folder, Path from) throws IOException {
-        if (folder.toAbsolutePath().normalize().startsWith(from.toAbsolutePath().normalize())) {
+    private static void requireNew(Path folder, List<Path> from) throws IOException {
+        if (from.stream()
+                .map(each -> each.toAbsolutePath().normalize())
+                .anyMatch(folder.toAbsolutePath().normalize()::startsWith)) {
             throw new IOException(
                     folder + " is inside " + from + ", which a recovery only reads: choose a folder elsewhere");
         }
@@ -217,7 +240,7 @@ public final class BackupProvider implements Backups.Provider {
             throw new IOException(
                     "a recovery needs the old group's authority, which is " + authority.get() + ", but got the keys "
                             + keys.stream().map(key -> key.id().abbreviated()).toList()
-                            + ": provide its key files, and the old group.yaml");
+                            + ": provide its key files with --keys and --as, or in OldGroup");
         }
     }
 

@@ -16,14 +16,17 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Consent;
 import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.backup.Successor;
+import org.kingcobra.bft.internal.history.CertifiedHistory;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -35,27 +38,40 @@ import org.kingcobra.bft.model.Identity;
  * One party's part in a recovery. The new id covers the state that this party has rebuilt. So a party with altered code or
  * another backup arrives at another id, and its consent counts for nobody else.
  */
-final class PartyRecovery implements Backups.Rebuilt {
+public final class PartyRecovery implements Backups.Rebuilt {
     /** New ids continue from the time of the newest card, so no card may come from far in the future. */
     private static final Duration CLOCK_ERROR_MAX = Duration.ofDays(1);
 
     private final LostGroup lost;
+    private final Consumer<GroupConfig> requireStopped;
     private final List<PartyCard> cards;
     private final Succession succession;
     private final GroupConfig terms;
     private final Genesis genesis;
     private final Successor successor;
-    private final Backups.Recovery recovery;
 
-    PartyRecovery(LostGroup lost, Backups.OldGroup known, Consortium parties, GroupConfig.Rules rules)
+    /** The last argument throws if the old group still serves. */
+    public PartyRecovery(
+            List<Path> backups,
+            Backups.OldGroup known,
+            Consortium parties,
+            GroupConfig.Rules rules,
+            List<Mount> mounts,
+            Consumer<GroupConfig> requireStopped)
             throws IOException {
+        if (backups.stream().anyMatch(Files::isDirectory)) {
+            throw new IOException("parties exchange only backups: let each convert its own folder with"
+                    + " 'kingcobra backup --from' or Backups.convert, and specify those files");
+        }
         GroupConfig old = known.config().orElseThrow();
-        this.lost = lost;
+        this.requireStopped = requireStopped;
+        lost = new LostGroup(backups, known.config(), mounts);
         cards = parties.cards();
         Instant newest = Instant.EPOCH;
         for (PartyCard card : cards) {
             if (Stream.concat(Stream.of(card.replicaKey()), card.standby().map(PartyCard.Standby::key).stream())
-                    .anyMatch(key -> lost.chain().lastWith(key).isPresent() || wasReplica(key, old))) {
+                    .anyMatch(key -> CertifiedHistory.lineage(lost.config()).stream()
+                            .anyMatch(group -> group.chain().lastWith(key).isPresent()))) {
                 throw new IOException(
                         "the card of " + card.party() + " has the key of an old replica: ask for a new card");
 
@@ -65,7 +81,7 @@ final class PartyRecovery implements Backups.Rebuilt {
             }
             newest = Comparators.max(newest, card.made());
         }
-        succession = lost.succession(old, TimeUnit.MILLISECONDS.toMicros(newest.toEpochMilli()));
+        succession = lost.succession(TimeUnit.MILLISECONDS.toMicros(newest.toEpochMilli()));
         checkParties(succession.authority(), cards, known.changes());
         terms = parties.found(
                 lost.rules(Optional.of(rules).filter(wanted -> !wanted.equals(old.rules()))),
@@ -73,7 +89,6 @@ final class PartyRecovery implements Backups.Rebuilt {
                 old.keyFolder());
         genesis = terms.genesis().withCharter(terms.genesis().charter().withOrigin(succession.origin()));
         successor = lost.successor(genesis, terms.rules(), terms.services(), succession.clockMicros());
-        recovery = lost.report(genesis);
     }
 
     /** Anybody can make a card in any name. So each must have its party's old key, unless the caller has confirmed a change. */
@@ -95,16 +110,9 @@ final class PartyRecovery implements Backups.Rebuilt {
         }
     }
 
-    private static boolean wasReplica(ClientId key, GroupConfig group) {
-        return group.chain().lastWith(key).isPresent()
-                || group.succession()
-                        .filter(each -> wasReplica(key, each.predecessor()))
-                        .isPresent();
-    }
-
     @Override
     public Backups.Recovery recovery() {
-        return recovery;
+        return lost.report(genesis);
     }
 
     @Override
@@ -114,6 +122,7 @@ final class PartyRecovery implements Backups.Rebuilt {
 
     @Override
     public Consent consent(Identity key, Identity replicaKey) {
+        requireStopped.accept(lost.config());
         int id = replicaId(replicaKey.id());
         Consent consent = new Consent(
                 cards.get(id).party(),
@@ -190,7 +199,7 @@ final class PartyRecovery implements Backups.Rebuilt {
         String party = consent.party();
         checkArgument(
                 consent.sequence() == succession.sequence(),
-                "%s has consented to batch %s, and your source ends with batch %s: agree on one backup",
+                "%s has consented to batch %s, and your longest backup ends with batch %s: exchange all backups, and consent again",
                 party,
                 consent.sequence(),
                 succession.sequence());

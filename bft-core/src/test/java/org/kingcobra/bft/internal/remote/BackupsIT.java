@@ -57,7 +57,7 @@ class BackupsIT {
 
     private Backups.Recovery recover(Path from, String name, Identity... authority) throws IOException {
         return Backups.recover(
-                from,
+                List.of(from),
                 Backups.OldGroup.of(group.config, authority),
                 new Backups.NewGroup(
                         folder.resolve(name),
@@ -95,6 +95,7 @@ class BackupsIT {
         assertEquals(List.of(folder.resolve("group")), MoreFiles.listFiles(folder));
         Backups.Backup backup = Backups.take(group.config, ContractGroup.replica(1), file);
         append(alice, "after the backup");
+
         group.close();
 
         assertRefused("needs the old group's authority", () -> recover(file, "new", ChronicleGroup.AUTHORITY));
@@ -144,7 +145,7 @@ class BackupsIT {
         assertRefused(
                 "its configuration 1 is not the group's",
                 () -> Backups.recover(
-                        file,
+                        List.of(file),
                         Backups.OldGroup.of(known, ALICE),
                         new Backups.NewGroup(folder.resolve("new"), List.of(FreeAddresses.next())),
                         Chronicle.MOUNT));
@@ -172,7 +173,7 @@ class BackupsIT {
         assertRefused(
                 "a different group",
                 () -> Backups.recover(
-                        folder.resolve("survivor"),
+                        List.of(folder.resolve("survivor")),
                         Backups.OldGroup.of(new ChronicleGroup(folder, 4).config, ChronicleGroup.AUTHORITY),
                         new Backups.NewGroup(folder.resolve("new"), List.of(FreeAddresses.next())),
                         Chronicle.MOUNT));

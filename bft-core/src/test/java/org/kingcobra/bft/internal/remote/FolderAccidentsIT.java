@@ -192,7 +192,7 @@ class FolderAccidentsIT {
             return IntStream.range(0, N)
                     .mapToObj(id -> {
                         try {
-                            return trueLines(new StoredGroup(replica(id), record, Optional.empty())
+                            return trueLines(new StoredGroup(List.of(replica(id)), record, Optional.empty())
                                     .restore(List.of(Chronicle.MOUNT))
                                     .executor()
                                     .service(Chronicle.class)

@@ -156,7 +156,11 @@ class MapsOnDiskIT {
         for (Path source : List.of(folder.resolve("backup"), old)) {
             Path next = folder.resolve("from-" + source.getFileName());
             Backups.recover(
-                    source, known, new Backups.NewGroup(next, List.of(FreeAddresses.next())), Chronicle.MOUNT, TEXTS);
+                    List.of(source),
+                    known,
+                    new Backups.NewGroup(next, List.of(FreeAddresses.next())),
+                    Chronicle.MOUNT,
+                    TEXTS);
             try (ChronicleGroup group = new ChronicleGroup(GroupConfig.load(next.resolve(GroupConfig.FILE_NAME)))) {
                 group.mounts.add(TEXTS);
                 group.start(0);

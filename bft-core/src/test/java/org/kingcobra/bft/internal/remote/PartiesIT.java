@@ -224,9 +224,13 @@ class PartiesIT {
         assertRefused("NOT_THE_AUTHORITY", () -> party("clerk of b").replace(0, puppet, ""));
         assertEquals(-1, honest.configuration().replicaIdOf(puppet));
 
-        Backups.Rebuilt stale = Backups.rebuild(early, group.config, cards("new-"), RULES, Registry.HONEST, IDS);
-        GroupConfig forged = complete(stale, "d", consent(stale, "b"), consent(stale, "c"), consent(stale, "d"));
+        Backups.Rebuilt stale = Backups.rebuild(
+                List.of(early), Backups.OldGroup.of(group.config), cards("new-"), RULES, Registry.HONEST, IDS);
         GroupConfig trusted = group.config.withChain(honest.chain(group.config.chain()));
+        assertRefused("old group still answers", () -> consent(stale, "b"));
+        group.close();
+        GroupConfig forged = complete(stale, "d", consent(stale, "b"), consent(stale, "c"), consent(stale, "d"));
+
         assertTrue(forged.succession()
                 .orElseThrow()
                 .reasonAgainst(trusted)
@@ -256,12 +260,14 @@ class PartiesIT {
         forged.set(2, PartyCard.sign("c", key("forged"), key("new-c"), FreeAddresses.next(), Instant.now()));
         Consortium withForged = new Consortium(forged, 3);
         assertRefused(
-                "c has an unexpected key", () -> Backups.rebuild(backup, old, withForged, RULES, Registry.HONEST, IDS));
+                "c has an unexpected key",
+                () -> Backups.rebuild(
+                        List.of(backup), Backups.OldGroup.of(old), withForged, RULES, Registry.HONEST, IDS));
         Backups.OldGroup confirmed = Backups.OldGroup.of(old)
                 .confirming("c", Optional.of(key("forged").id()));
         assertEquals(
                 old.chain().newest().authority().orElseThrow(),
-                Backups.rebuild(backup, confirmed, withForged, RULES, Registry.HONEST, IDS)
+                Backups.rebuild(List.of(backup), confirmed, withForged, RULES, Registry.HONEST, IDS)
                         .oldAuthority());
     }
 
@@ -279,12 +285,16 @@ class PartiesIT {
                                 : card)
                         .toList(),
                 3);
-        Backups.Rebuilt honest = Backups.rebuild(backup, old, parties, RULES, Registry.HONEST, IDS);
-        Backups.Rebuilt altered = Backups.rebuild(backup, old, parties, RULES, Registry.storing(text -> "bank D"), IDS);
-        Backups.Rebuilt elsewhere = Backups.rebuild(backup, old, cards("new-"), RULES, Registry.HONEST, IDS);
+        Backups.Rebuilt honest =
+                Backups.rebuild(List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.HONEST, IDS);
+        Backups.Rebuilt altered = Backups.rebuild(
+                List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.storing(text -> "bank D"), IDS);
+        Backups.Rebuilt elsewhere =
+                Backups.rebuild(List.of(backup), Backups.OldGroup.of(old), cards("new-"), RULES, Registry.HONEST, IDS);
         Consent a = consent(honest, "a");
         Consent b = consent(honest, "b");
-        Consent c = consent(Backups.rebuild(backup, old, parties, RULES, Registry.HONEST, IDS), "c");
+        Consent c = consent(
+                Backups.rebuild(List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.HONEST, IDS), "c");
 
         assertRefused(
                 "d has consented to a state that differs", () -> complete(honest, "a", a, b, consent(altered, "d")));
@@ -303,11 +313,13 @@ class PartiesIT {
         assertForgedCardNeedsConfirmation(backup, old, parties);
         assertRefused("not signed by that party", () -> honest.consent(key("d"), key("new-c")));
         assertRefused(
-                "key of an old replica", () -> Backups.rebuild(backup, old, founders, RULES, Registry.HONEST, IDS));
+                "key of an old replica",
+                () -> Backups.rebuild(
+                        List.of(backup), Backups.OldGroup.of(old), founders, RULES, Registry.HONEST, IDS));
         assertRefused(
                 "belongs to parties",
                 () -> Backups.recover(
-                        backup,
+                        List.of(backup),
                         Backups.OldGroup.of(old, key("a"), key("b"), key("c")),
                         new Backups.NewGroup(folder.resolve("new-a"), List.of()),
                         Registry.HONEST,

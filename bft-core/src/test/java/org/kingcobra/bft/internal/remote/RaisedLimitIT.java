@@ -52,7 +52,7 @@ class RaisedLimitIT {
         }
         Path next = folder.resolve("new");
         Backups.recover(
-                folder.resolve("backup"),
+                List.of(folder.resolve("backup")),
                 Backups.OldGroup.of(config, authority),
                 new Backups.NewGroup(next, List.of()),
                 IDS);

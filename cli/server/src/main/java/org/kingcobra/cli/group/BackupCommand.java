@@ -3,18 +3,21 @@ package org.kingcobra.cli.group;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.remote.LostGroup;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -65,10 +68,25 @@ public final class BackupCommand implements Callable<Integer> {
             description = "how long to retry while the group does not answer, in seconds (default: ${DEFAULT-VALUE})")
     private long timeoutSeconds = Backups.Pace.DEFAULT.timeout().toSeconds();
 
+    @Option(
+            names = "--from",
+            paramLabel = "PATH",
+            description = "convert a stopped replica's data folder, or an older backup, instead; this needs no key")
+    private Optional<Path> from = Optional.empty();
+
+    @Option(names = "--history", paramLabel = "FOLDER", description = "with --from: add its later batches. Repeatable")
+    private List<Path> histories = List.of();
+
+    @Mixin
+    private ServiceOptions services;
+
     @Override
     public Integer call() throws UsageException, InterruptedException {
         GroupConfig config = group.load();
-        Identity identity = GroupFileOptions.checked(() -> config.identity(key));
+        PrintWriter err = spec.commandLine().getErr();
+        if (from.isEmpty() && !histories.isEmpty()) {
+            throw new UsageException("--history needs --from");
+        }
         Backups.Pace pace = GroupFileOptions.checked(
                 () -> new Backups.Pace((long) rateMegabytes << 20, Duration.ofSeconds(timeoutSeconds)));
         if (Files.exists(file)
@@ -77,7 +95,13 @@ public final class BackupCommand implements Callable<Integer> {
                     file + " exists, or its folder does not: give --out a new name in an existing folder"));
         }
         try {
-            Backups.Backup backup = Backups.take(config, identity, file, pace);
+            Backups.Backup backup = from.isEmpty()
+                    ? Backups.take(config, GroupFileOptions.checked(() -> config.identity(key)), file, pace)
+                    : new LostGroup(
+                                    List.of(from.get()),
+                                    Optional.of(config),
+                                    services.mounts(config.services(), config.genesis()))
+                            .convert(histories, file, warning -> err.println(SafeText.line(warning)));
             spec.commandLine()
                     .getOut()
                     .print(SafeText.line(String.format(
@@ -89,21 +113,18 @@ public final class BackupCommand implements Callable<Integer> {
                                     backup.historyId().abbreviated(),
                                     backup.sequence()))
                             + "\n");
-            if (config.historyId().isEmpty()
+            if (from.isEmpty()
+                    && config.historyId().isEmpty()
                     && new StatusAdvice(Clients.status(config, STATUS_TIMEOUT), Optional.empty())
                             .hasSeveralHistories()) {
-                spec.commandLine()
-                        .getErr()
-                        .println(
-                                "kingcobra: the replicas know of more than one history, and this backup may hold the wrong one."
-                                        + " Keep the older backups, and run 'kingcobra status'");
+                err.println(
+                        "kingcobra: the replicas know of more than one history, and this backup may hold the wrong one."
+                                + " Keep the older backups, and run 'kingcobra status'");
                 return ExitCode.FOUND_WRONG;
             }
             return ExitCode.OK;
         } catch (IOException e) {
-            spec.commandLine()
-                    .getErr()
-                    .println(SafeText.line("kingcobra: no backup was written: " + RecoverCommand.describe(e)));
+            err.println(SafeText.line("kingcobra: no backup was written: " + RecoverCommand.describe(e)));
             return ExitCode.GROUP_FAILED;
         }
     }

@@ -147,7 +147,7 @@ final class StatusAdvice {
                     + " have lost their votes, and no quorum is left to readmit them. If their folders still "
                     + "exist, check --data and the mounts, and start them on those. Otherwise stop all replicas, "
                     + "and run 'kingcobra recover --config group.yaml --dir NEW --from FOLDER' on " + furthest
-                    + ", or on a backup.");
+                    + ", or on a backup. Parties first convert their folders with 'kingcobra backup --from'.");
         }
     }
 

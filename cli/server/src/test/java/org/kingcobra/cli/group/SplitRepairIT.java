@@ -125,6 +125,7 @@ class SplitRepairIT {
             value = {"aabb;[0, 1] against [2, 3]", "abcd;[0] against [1] against [2] against [3]"})
     void withoutAQuorumTheServiceIsBlamedAndARecoveryKeepsAll(String hosts, String sides)
             throws IOException, InterruptedException {
+        String service = " --service " + Notes.class.getName();
         try (LoopbackGroup group = LoopbackGroup.in(folder.resolve("old"))) {
             split(group, hosts, sides, "a service is to blame, and no party");
             assertEquals(
@@ -133,10 +134,13 @@ class SplitRepairIT {
             await().atMost(LoopbackGroup.WAIT)
                     .until(() -> group.server(0).metrics().health() == ReplicaMetrics.Health.SPLIT);
             assertFalse(group.server(0).awaitReady(Duration.ZERO));
+            expect("recover --from ~/backup --config ~/old/group.yaml --dir ~/early" + service, "recovered batch");
         }
-        String service = " --service " + Notes.class.getName();
         expect(
-                "recover --from ~/backup --config ~/old/group.yaml --dir ~/new" + service,
+                "backup --from ~/old/replica-3 --history ~/history-3 --config ~/old/group.yaml --out ~/own" + service,
+                "up to batch");
+        expect(
+                "recover --from ~/backup ~/own --config ~/old/group.yaml --dir ~/new" + service,
                 "After a split, that is expected");
         try (LoopbackGroup group = new LoopbackGroup(GroupConfig.load(folder.resolve("new/group.yaml")))) {
             IntStream.range(0, 4).forEach(id -> join(group, id, "mended"));

@@ -61,6 +61,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.receipt.BatchEntry;
 import org.kingcobra.bft.internal.receipt.CoseReceipt;
+import org.kingcobra.bft.internal.remote.LostGroup;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
@@ -272,7 +273,8 @@ class HistoryCommandIT {
 
     private void recover(GroupConfig.Rules rules) throws IOException, InterruptedException {
 
-        Backups.Rebuilt rebuilt = Backups.rebuild(folder.resolve("backup"), lost, cards("new"), rules, IDS, BOOKS);
+        Backups.Rebuilt rebuilt = Backups.rebuild(
+                List.of(folder.resolve("backup")), Backups.OldGroup.of(lost), cards("new"), rules, IDS, BOOKS);
         List<Consent> consents = IntStream.range(0, 4)
                 .mapToObj(id -> rebuilt.consent(Identities.wellKnown(PARTIES.get(id)), replicaKey("new", id)))
                 .toList();
@@ -538,9 +540,16 @@ class HistoryCommandIT {
                                 .historyId()
                                 .orElseThrow()));
         Files.writeString(torn.resolve("000000000009999999-00000000.batches"), "torn");
-        Backups.OldGroup old =
-                Backups.OldGroup.of(lost).withHistories(List.of(folder.resolve("history-0"), folder.resolve("torn")));
-        assertTrue(Backups.rebuild(folder.resolve("backup"), old, cards("later"), lost.rules(), IDS, BOOKS)
+        Path later = folder.resolve("later.backup");
+        new LostGroup(List.of(folder.resolve("backup")), Optional.of(lost), List.of(IDS, BOOKS))
+                .convert(List.of(folder.resolve("history-0"), folder.resolve("torn")), later, warning -> {});
+        assertTrue(Backups.rebuild(
+                                List.of(later, folder.resolve("backup")),
+                                Backups.OldGroup.of(lost),
+                                cards("later"),
+                                lost.rules(),
+                                IDS,
+                                BOOKS)
                         .recovery()
                         .sequence()
                 >= droppedBatch);
@@ -559,8 +568,8 @@ class HistoryCommandIT {
                 .get(0)
                 .contains("proven only up to"));
         assertFalse(Files.exists(folder.resolve("none")));
-        Backups.Rebuilt unstarted =
-                Backups.rebuild(folder.resolve("backup"), lost, cards("other"), lost.rules(), IDS, BOOKS);
+        Backups.Rebuilt unstarted = Backups.rebuild(
+                List.of(folder.resolve("backup")), Backups.OldGroup.of(lost), cards("other"), lost.rules(), IDS, BOOKS);
         unstarted.complete(
                 IntStream.range(0, 4)
                         .mapToObj(

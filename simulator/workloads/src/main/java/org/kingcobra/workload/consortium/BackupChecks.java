@@ -29,7 +29,6 @@ import org.kingcobra.bft.internal.backup.BackupTaker;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.history.RebuiltBatches;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.model.ClientId;
@@ -171,19 +170,22 @@ final class BackupChecks {
                 .filter(each -> each.execution().sequence() <= last)
                 .flatMap(each -> each.calls().stream())
                 .anyMatch(call -> call.request().equals(STAMPS) && call.reply().isDone())) {
-            RebuiltBatches rebuilt = new RebuiltBatches();
-            stored.restore(group.oracle.release(Factoring.NEWEST, Hotfix.OF_ANSWERS), rebuilt);
             Breach.unless(
-                    rebuilt.firstDifference().isPresent(),
+                    warnsOfRelease(stored.restore(group.oracle.release(Factoring.NEWEST, Hotfix.OF_ANSWERS))),
                     TRUE_RECORDS,
                     "a copy is restored with other answers, and without a warning");
         }
     }
 
+    private static boolean warnsOfRelease(StoredGroup.Restored restored) {
+        return restored.warnings().stream().anyMatch(warning -> warning.contains("answered differently"));
+    }
+
     private void requireRefused(ByteString backup, Digest historyId, String what) throws IOException {
         Path file = Files.write(group.newPath(), backup.toByteArray());
         try {
-            new StoredGroup(file, Optional.of(GroupRecord.of(group.config())), Optional.of(historyId)).restore(mounts);
+            new StoredGroup(List.of(file), Optional.of(GroupRecord.of(group.config())), Optional.of(historyId))
+                    .restore(mounts);
         } catch (IOException | MalformedStateException e) {
             return;
         }
@@ -194,13 +196,13 @@ final class BackupChecks {
         StoredGroup stored = random.below(2) == 0
                 ? new StoredGroup(source)
                 : new StoredGroup(
-                        source, Optional.of(GroupRecord.of(group.founding())), Optional.of(group.historyId()));
-        RebuiltBatches rebuilt = new RebuiltBatches();
-        StoredGroup.Restored restored = stored.restore(mounts, rebuilt);
+                        List.of(source), Optional.of(GroupRecord.of(group.founding())), Optional.of(group.historyId()));
+
+        StoredGroup.Restored restored = stored.restore(mounts);
         Breach.unless(
                 StoredGroup.isAt(source)
-                        && stored.historyId().equals(group.historyId())
-                        && stored.group().services().equals(GroupRecord.ServiceRecord.of(mounts))
+                        && restored.historyId().equals(group.historyId())
+                        && stored.group().services().equals(GroupRecord.servicesOf(mounts))
                         && stored.group()
                                 .chain()
                                 .newest()
@@ -210,14 +212,13 @@ final class BackupChecks {
         Breach.unless(
                 restored.executor().sequence() == sequence
                         && stored.sequence() == sequence
-                        && stored.votedSequence() >= sequence
-                        && rebuilt.firstDifference().isEmpty(),
+                        && !warnsOfRelease(restored),
                 TRUE_RECORDS,
-                "a copy of batch %s claims batch %s, gives batch %s, and differs at %s",
+                "a copy of batch %s claims batch %s, gives batch %s, and warns %s",
                 sequence,
                 stored.sequence(),
                 restored.executor().sequence(),
-                rebuilt.firstDifference());
+                restored.warnings());
         group.oracle.checkState(restored.executor(), TRUE_RECORDS, "a restored copy");
         if (sequence == group.oracle.reference().sequence()) {
             group.oracle.checkRead(restored.executor(), ClientId.AUTHORITY, STAMPS);
@@ -281,14 +282,16 @@ final class BackupChecks {
         copyFolder(random.pick(group.machines), own, /* isDamaged= */ false);
         checkSource(own, group.oracle.reference().sequence());
         Succession from = group.founding().succession().orElseThrow();
-        long chosen = new StoredGroup(lostFolders, Optional.of(GroupRecord.of(from.predecessor())), Optional.empty())
+        long chosen = new StoredGroup(
+                        List.of(lostFolders), Optional.of(GroupRecord.of(from.predecessor())), Optional.empty())
                 .sequence();
         Breach.unless(chosen == from.sequence(), TRUE_RECORDS, "the lost group's folders claim batch %s", chosen);
         try {
             throw new Breach(
                     TRUE_RECORDS,
-                    "the folders of two groups pass for history " + new StoredGroup(lostFolders).historyId());
-        } catch (IOException e) {
+                    "the folders of two groups pass for history "
+                            + new StoredGroup(lostFolders).restore(mounts).historyId());
+        } catch (MalformedStateException e) {
             Breach.unless(String.valueOf(e.getMessage()).contains("several histories"), TRUE_RECORDS, "%s", e);
         }
     }

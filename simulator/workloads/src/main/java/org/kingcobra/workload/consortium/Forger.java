@@ -30,6 +30,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.transfer.Manifest;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.BackupHeaderProto;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.CertificateProto;
@@ -48,6 +49,13 @@ import org.kingcobra.workload.consortium.FactoringApi.Summarize;
  * a quorum's signatures of another statement, which the party could have collected.
  */
 final class Forger {
+    // The kinds of entries in a backup.
+    private static final byte HEADER = 1;
+    private static final byte DECISION = 2;
+    private static final byte CHECKPOINT = 3;
+    private static final byte PAGE = 5;
+    private static final byte TILE = 6;
+
     /** The ways in which a certificate is invalid. */
     private enum Flaw {
         TOO_FEW_SIGNERS,
@@ -352,25 +360,26 @@ final class Forger {
         return ByteString.copyFrom(out.toByteArray());
     }
 
-    /** A backup with a false decision after its last batch, a false certificate of its checkpoint, or one changed page. */
+    /** A backup with a false decision after its last batch, a false certificate, history or page, or without its tile files. */
     ByteString alteredBackup(ByteString file, long last) throws InvalidProtocolBufferException {
-        byte decision = 2;
-        byte checkpoint = 3;
-        byte page = 5;
-        ByteBuffer rest = file.substring(0, file.size() - Digest.BYTES).asReadOnlyByteBuffer();
-        ByteArrayDataOutput out = ByteStreams.newDataOutput();
-        out.write(ByteString.copyFrom(rest, Bytes.indexOf(file.toByteArray(), (byte) '\n') + 1)
-                .toByteArray());
-        ListMultimap<Byte, ByteString> entries = LinkedListMultimap.create();
-        while (rest.hasRemaining()) {
-            entries.put(rest.get(), ByteString.copyFrom(rest, rest.getInt()));
-        }
-        switch (entries.containsKey(checkpoint) ? random.below(3) : 0) {
-            case 0 -> entries.put(decision, decision(last + 1));
+        ListMultimap<Byte, ByteString> entries = entriesOf(file);
+        switch (random.below(entries.containsKey(TILE) ? 6 : entries.containsKey(CHECKPOINT) ? 5 : 2)) {
+            case 0 -> entries.put(DECISION, decision(last + 1));
             case 1 -> {
+                entries.put(DECISION, decision(last + 1));
+                BackupHeaderProto.Builder header =
+                        BackupHeaderProto.parseFrom(entries.get(HEADER).get(0)).toBuilder();
+                entries.get(HEADER)
+                        .set(
+                                0,
+                                header.setHistory(Digest.of(file).bytes())
+                                        .build()
+                                        .toByteString());
+            }
+            case 2 -> {
                 CertificateProto real =
-                        CertificateProto.parseFrom(entries.get(checkpoint).get(0));
-                entries.get(checkpoint)
+                        CertificateProto.parseFrom(entries.get(CHECKPOINT).get(0));
+                entries.get(CHECKPOINT)
                         .set(
                                 0,
                                 real.toBuilder()
@@ -379,11 +388,57 @@ final class Forger {
                                         .build()
                                         .toByteString());
             }
-            default -> {
-                int index = random.below(entries.get(page).size());
-                entries.get(page).set(index, flipped(entries.get(page).get(index)));
+            case 3 ->
+                entries.get(CHECKPOINT)
+                        .set(
+                                0,
+                                MessageCodec.encode(flawed(SignedKind.CHECKPOINT, last + 1_000, Digest.of(file)))
+                                        .toByteString());
+            case 4 -> {
+                int index = random.below(entries.get(PAGE).size());
+                entries.get(PAGE).set(index, flipped(entries.get(PAGE).get(index)));
             }
+            default -> entries.removeAll(TILE);
         }
+        return withEntries(file, entries);
+    }
+
+    /** A backup whose signatures all verify. Its unsigned fields are false, and it may lack its last batches. */
+    ByteString misleadingBackup(ByteString file) throws InvalidProtocolBufferException {
+        ListMultimap<Byte, ByteString> entries = entriesOf(file);
+        List<ByteString> decisions = entries.get(DECISION);
+        decisions
+                .subList(Math.max(0, decisions.size() - random.below(2)), decisions.size())
+                .clear();
+        BackupHeaderProto.Builder header =
+                BackupHeaderProto.parseFrom(entries.get(HEADER).get(0)).toBuilder();
+        header.clearHeads()
+                .getGroupBuilder()
+                .clearServices()
+                .getRulesBuilder()
+                .setClientsMax(1)
+                .setPageBytes(1 << 14);
+        entries.get(HEADER).set(0, header.build().toByteString());
+        return withEntries(file, entries);
+    }
+
+    private static ByteString firstLine(ByteString file) {
+        return file.substring(0, Bytes.indexOf(file.toByteArray(), (byte) '\n') + 1);
+    }
+
+    private static ListMultimap<Byte, ByteString> entriesOf(ByteString file) {
+        ByteBuffer rest = file.substring(firstLine(file).size(), file.size() - Digest.BYTES)
+                .asReadOnlyByteBuffer();
+        ListMultimap<Byte, ByteString> entries = LinkedListMultimap.create();
+        while (rest.hasRemaining()) {
+            entries.put(rest.get(), ByteString.copyFrom(rest, rest.getInt()));
+        }
+        return entries;
+    }
+
+    private static ByteString withEntries(ByteString file, ListMultimap<Byte, ByteString> entries) {
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
+        out.write(firstLine(file).toByteArray());
         entries.forEach((kind, payload) -> {
             out.writeByte(kind);
             out.writeInt(payload.size());

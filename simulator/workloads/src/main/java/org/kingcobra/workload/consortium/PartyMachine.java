@@ -231,7 +231,7 @@ final class PartyMachine {
     /** The record that a replica keeps in its folder. */
     GroupRecord record() {
         return GroupRecord.of(group.founding())
-                .with(run().configurations(), GroupRecord.ServiceRecord.of(group.oracle.release(release)));
+                .with(run().configurations(), GroupRecord.servicesOf(group.oracle.release(release)));
     }
 
     BackupResponse.Builder answerBackup(BackupRequest request) {
@@ -239,7 +239,7 @@ final class PartyMachine {
         // Every shell asks this before it sleeps. Otherwise the idle time counts as a pause, and renews no quota.
         var unusedAndAlreadyScheduled = run().node.nextWakeMicros();
         if (request.hasConfiguration()) {
-            record().services().forEach(service -> response.addServices(service.encode()));
+            response.addAllServices(record().services());
         }
         return response;
     }

@@ -5,20 +5,23 @@ import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
 import static org.kingcobra.sim.check.InvariantId.ONE_VOTE;
 import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Consent;
 import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.internal.remote.LostGroup;
+import org.kingcobra.bft.internal.remote.PartyRecovery;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -59,16 +62,17 @@ final class Recoveries {
         lostHistories.add(history);
         lost.close();
         List<Path> later = random.below(3) == 0 ? List.of(history) : List.of();
+        List<Path> honest = new ArrayList<>(Files.isDirectory(source) ? List.of() : List.of(source));
+        if (honest.isEmpty() || !later.isEmpty()) {
+            honest.add(0, lost.newPath());
+            new LostGroup(List.of(source), Optional.of(lost.founding()), lost.oracle.release(lost.oracle.version()))
+                    .convert(later, honest.get(0), warning -> {});
+        }
         if (random.below(4) == 0) {
-            tryForgedCard(lost, source);
+            tryForgedCard(lost, honest);
         }
         Consortium parties = lost.cards.signAll(business.partyKeys, lost.agreedTime());
-        Backups.Rebuilt rebuilt = Backups.rebuild(
-                source,
-                Backups.OldGroup.of(lost.founding()).withHistories(later),
-                parties,
-                rules,
-                lost.oracle.release(lost.oracle.version()).toArray(Mount[]::new));
+        Backups.Rebuilt rebuilt = rebuildAmongForgeries(lost, honest, parties, rules);
         Breach.unless(
                 later.isEmpty()
                         || rebuilt.recovery().sequence()
@@ -82,6 +86,44 @@ final class Recoveries {
         }
         successor.awaitRest();
         return successor;
+    }
+
+    /** Further backups must change nothing: the new group's id covers all that a recovery takes from the longest, which is first. */
+    private static Backups.Rebuilt rebuildAmongForgeries(
+            PartyGroup lost, List<Path> honest, Consortium parties, GroupConfig.Rules rules) throws IOException {
+        Backups.Recovery alone =
+                rebuild(lost, honest.subList(0, 1), parties, rules).recovery();
+        ByteString real = ByteString.copyFrom(Files.readAllBytes(honest.get(0)));
+        List<Path> all = new ArrayList<>(honest);
+        for (ByteString forged : List.of(
+                lost.forger.flipped(real),
+                lost.forger.alteredBackup(real, alone.sequence()),
+                lost.forger.misleadingBackup(real))) {
+            all.add(lost.random.below(all.size() + 1), Files.write(lost.newPath(), forged.toByteArray()));
+        }
+        try {
+            Backups.Rebuilt rebuilt = rebuild(lost, all, parties, rules);
+            Breach.unless(
+                    rebuilt.recovery().genesis().equals(alone.genesis()),
+                    TRUE_RECORDS,
+                    "a further backup changes the recovery of batch %s, which now reaches batch %s",
+                    alone.sequence(),
+                    rebuilt.recovery().sequence());
+            return rebuilt;
+        } catch (IOException e) {
+            throw new Breach(TRUE_RECORDS, "a further backup prevents a recovery: " + e.getMessage());
+        }
+    }
+
+    private static Backups.Rebuilt rebuild(
+            PartyGroup lost, List<Path> backups, Consortium parties, GroupConfig.Rules rules) throws IOException {
+        return new PartyRecovery(
+                backups,
+                Backups.OldGroup.of(lost.founding()),
+                parties,
+                rules,
+                lost.oracle.release(lost.oracle.version()),
+                stopped -> {});
     }
 
     private PartyGroup found(PartyGroup lost, Consortium parties, Backups.Rebuilt rebuilt)
@@ -113,16 +155,15 @@ final class Recoveries {
     }
 
     /** A hostile party makes a card in a rival's name. */
-    private void tryForgedCard(PartyGroup lost, Path source) {
+    private void tryForgedCard(PartyGroup lost, List<Path> backups) {
         Map<String, Identity> keys = new TreeMap<>(business.partyKeys);
         keys.put(lost.random.pick(business.honestParties(lost)), lost.keys.identity("forged"));
         try {
-            Backups.rebuild(
-                    source,
-                    Backups.OldGroup.of(lost.founding()),
+            rebuild(
+                    lost,
+                    backups,
                     lost.cards.signAll(keys, lost.agreedTime()),
-                    lost.founding().rules(),
-                    lost.oracle.release(lost.oracle.version()).toArray(Mount[]::new));
+                    lost.founding().rules());
         } catch (IOException e) {
             return;
         }

@@ -1,0 +1,164 @@
+package org.kingcobra.cli.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.KeyFolder;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.backup.LogOwner;
+import org.kingcobra.bft.internal.log.FileStorage;
+import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.ReplicaLog;
+import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.StandardServices;
+import org.kingcobra.cli.group.SplitRepairIT.Add;
+import org.kingcobra.cli.group.SplitRepairIT.Notes;
+import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
+
+/** Follows docs/how-to/recover.md, with ordinary mistakes. */
+class RecoverCommandIT {
+    private static final Identity ALICE = Identities.wellKnown("alice");
+    private static final Mount NOTES = Services.mount(service -> new Notes(service));
+
+    private final Path folder;
+
+    RecoverCommandIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    private void expect(int status, String line, String... parts) {
+        CommandRun run = CommandRun.of(Splitter.on(' ')
+                .splitToStream(line + " --service " + Notes.class.getName())
+                .map(word -> word.replace("~", folder.toString()))
+                .toArray(String[]::new));
+        assertEquals(status, run.status(), run::toString);
+        List.of(parts).forEach(part -> assertTrue((run.out() + run.err()).contains(part), run::toString));
+    }
+
+    private LoopbackGroup startOld() throws InterruptedException {
+        LoopbackGroup group = new LoopbackGroup(GroupConfig.create(folder.resolve("old"), FreeAddresses.of(1)));
+        group.start(NOTES).awaitReady().client(ALICE).call(new Add());
+        expect(0, "backup --config ~/old/group.yaml --out ~/stale");
+        return group;
+    }
+
+    private LoopbackGroup recovered() {
+        return new LoopbackGroup(GroupConfig.load(folder.resolve("new/group.yaml")));
+    }
+
+    @Test
+    void aRunningGroupGetsARehearsalWithoutKeysButNoSuccessor() throws Exception {
+        try (LoopbackGroup group = startOld()) {
+            group.config.save(folder.resolve("group.yaml"));
+            expect(2, "recover --from ~/stale --config ~/old/group.yaml --dir ~/new", "still answers", "--rehearse");
+            expect(0, "recover --rehearse --from ~/stale --config ~/group.yaml", "would reach batch");
+            expect(0, "recover --rehearse --from ~/stale --config ~/old/group.yaml --dir ~/new");
+            expect(2, "recover --rehearse --from ~/group.yaml --config ~/group.yaml", "not a backup");
+            assertFalse(Files.exists(folder.resolve("new")));
+        }
+    }
+
+    @Test
+    void theLongestSourceIsUsedAndAnUnsignedSnapshotChangesNothing() throws Exception {
+        GroupConfig old;
+        Digest history;
+        try (LoopbackGroup group = startOld()) {
+            old = group.config;
+            group.client(ALICE).call(new Add());
+            history = Clients.status(old, LoopbackGroup.WAIT).historyId().orElseThrow();
+            group.client(ALICE).call(new Add()); // The previous decision is then on disk.
+        }
+        Digest invented = Digest.of(history.bytes());
+        Path aside = folder.resolve("old/replica-0/set-aside/9");
+        try (FileStorage files = FileStorage.open(aside)) {
+            var unused = ReplicaLog.seed(
+                    files,
+                    new ReplicaLog.LogSettings(new LogOwner(old.genesis().groupId(), 0, invented).encode(), 1, 1 << 20),
+                    new Recovered.Snapshot(
+                            new Certificate(
+                                    SignedKind.CHECKPOINT,
+                                    new Slot(0, 0, 9_999),
+                                    invented,
+                                    ImmutableSortedMap.of(0, ByteString.copyFrom(new byte[64]))),
+                            new StateImage(ByteString.EMPTY, List.of())));
+            GroupFolder.write(aside, files, () -> Storage.Outcome.WRITTEN);
+        }
+        String config = " --config ~/old/group.yaml";
+        expect(0, "backup --from ~/old/replica-0 --out ~/own" + config, "no quorum has signed the snapshot");
+        expect(2, "recover --from ~/stale ~/typo --dir ~/new" + config, "typo is missing");
+        expect(2, "recover --from ~/own --keys ~/old --dir ~/new", "--config");
+        expect(2, "recover --from ~/own --as replica-0 --dir ~/new" + config, "needs the old group's authority");
+        expect(
+                0,
+                "recover --from ~/stale ~/own ~/old/group.yaml ~/old/replica-0/set-aside/9 --dir ~/new" + config,
+                "Ignored a source");
+        try (LoopbackGroup group = recovered()) {
+            assertEquals(
+                    history,
+                    group.config
+                            .succession()
+                            .orElseThrow()
+                            .predecessor()
+                            .historyId()
+                            .orElseThrow());
+            assertTrue(group.start(NOTES).awaitReady().client(ALICE).call(new Add()) > 2);
+        }
+    }
+
+    @Test
+    void anEmbeddedGroupMovesToTheNetworkWithItsKeysOnceItHasStopped() throws Exception {
+        KeyFolder keys = new KeyFolder(Files.createDirectory(folder.resolve("data")));
+        Identity authority = Identities.generate();
+        keys.saveIdentity("authority", authority);
+        keys.saveIdentity("application", ALICE);
+        String move = "recover --from ~/data --dir ~/new --hosts " + FreeAddresses.next();
+        GroupOptions options = GroupOptions.in(keys.path()).withAuthority(authority.id());
+        try (ReplicaGroup group = Replicas.embedded(1, options, IdempotencyService.mount(), NOTES)) {
+            RequestIds.call(group.client(ALICE), "first", new Add());
+            group.client(ALICE).call(new Add());
+            expect(2, move, "is locked");
+        }
+        Backups.recover(
+                List.of(keys.path()),
+                Backups.OldGroup.embedded(authority),
+                new Backups.NewGroup(folder.resolve("in-java"), FreeAddresses.of(1)),
+                NOTES);
+        expect(0, move, "Keys beside it: application, authority");
+        try (LoopbackGroup group = recovered()) {
+            group.start(Iterables.getOnlyElement(StandardServices.mounts(group.config.services())), NOTES);
+            Client client = group.awaitReady().client(group.config.identity("application"));
+            assertEquals(1, RequestIds.call(client, "first", new Add()));
+            assertEquals(3, client.call(new Add()));
+        }
+    }
+}
