@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 
 import com.google.common.io.MoreFiles;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -27,8 +31,18 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.backup.BackupFile;
+import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
@@ -149,6 +163,58 @@ class BackupsIT {
                         Backups.OldGroup.of(known, ALICE),
                         new Backups.NewGroup(folder.resolve("new"), List.of(FreeAddresses.next())),
                         Chronicle.MOUNT));
+    }
+
+    @Test
+    void aLongerBackupOfAnEarlierConfigurationCannotUndoANewerCheckpoint() throws Exception {
+        group.start(0, 1, 2, 3);
+        Client alice = group.client(ALICE);
+        append(alice, "first");
+        Path early = folder.resolve("early");
+        Path real = folder.resolve("real");
+        Backups.take(group.config, ChronicleGroup.AUTHORITY, early);
+        new GroupAuthority(group.client(ChronicleGroup.AUTHORITY))
+                .transferTo(new Authority(List.of(ALICE.id(), BOB.id()), 1));
+        long last = Backups.take(group.config, BOB, real).sequence();
+        group.close();
+
+        Path forged = continued(early, last + 1, Batch.EMPTY);
+        assertEquals(
+                last + 1, recover(forged, "alone", ChronicleGroup.AUTHORITY).sequence());
+        Backups.Recovery both = rehearse(forged, real);
+        assertEquals(real, both.source());
+        assertTrue(both.warnings().toString().contains("does not lead to the certified state"), both::toString);
+
+        Path branch = continued(early, last, Batch.of(List.of(ByteString.copyFromUtf8("other"))));
+        assertRefused("contradict each other", () -> rehearse(forged, branch));
+    }
+
+    private Backups.Recovery rehearse(Path... backups) throws IOException {
+        return new LostGroup(List.of(backups), Optional.of(group.config), List.of(Chronicle.MOUNT)).rehearse();
+    }
+
+    /** A backup to which a quorum of leaked keys has added batches. */
+    private Path continued(Path backup, long last, Batch batch) throws Exception {
+        StoredGroup.Restored old = new StoredGroup(backup).restore(List.of(Chronicle.MOUNT));
+        Membership voters =
+                Membership.first(old.group().chain(), Ed25519.fastest()).inHistory(old.historyId());
+        List<Message.Decided> decisions = new ArrayList<>(old.contents().decisions());
+        for (long next = old.executor().sequence() + 1; next <= last; next++) {
+            Membership now = voters.numbered(old.executor().membership().id());
+            Slot slot = now.slot(0, next);
+            SortedMap<Integer, ByteString> votes = new TreeMap<>();
+            IntStream.range(0, 3)
+                    .forEach(id -> votes.put(
+                            id,
+                            now.sign(id, ContractGroup.replica(id), SignedKind.ACCEPT, slot, batch.digest())
+                                    .signature()));
+            decisions.add(new Message.Decided(new Certificate(SignedKind.ACCEPT, slot, batch.digest(), votes), batch));
+            var unused = old.executor().apply(new DecidedBatch(next, batch.envelopes(), batch.digests()));
+        }
+        Path file = folder.resolve("forged-" + last);
+        BackupFile.write(
+                file, old.group(), old, new BackupFile.Contents(old.contents().snapshot(), decisions, List.of()));
+        return file;
     }
 
     @Test
