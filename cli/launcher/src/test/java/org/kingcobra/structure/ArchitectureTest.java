@@ -111,7 +111,7 @@ class ArchitectureTest {
             client: bft crypto envelope execution membership message receipt session typed wire
             testing: bft crypto envelope execution history idempotency membership message receipt schema service state verify wire
             replica: bft crypto envelope execution governance log membership message order pool session state transfer wire
-            backup: bft crypto envelope execution governance log membership message state transfer wire
+            backup: bft crypto envelope execution governance log membership message receipt state transfer wire
             verify: backup bft crypto envelope execution idempotency log membership message receipt schema wire
             history: backup bft crypto envelope execution log membership message order receipt state transfer verify wire
             net: bft crypto wire

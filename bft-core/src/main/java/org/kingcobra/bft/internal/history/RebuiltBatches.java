@@ -1,10 +1,9 @@
 package org.kingcobra.bft.internal.history;
 
-import com.google.common.collect.Iterators;
-import com.google.common.collect.PeekingIterator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,14 +27,13 @@ public final class RebuiltBatches {
     public static void leaveIn(Path replica, StoredGroup.Restored old) throws IOException {
         HistoryFolder folder =
                 HistoryFolder.in(replica.resolve(FOLDER), old.group().genesis().groupId(), old.historyId());
-        PeekingIterator<StoredGroup.Replayed> rest =
-                Iterators.peekingIterator(old.replayed().iterator());
-        while (rest.hasNext()) {
-            long first = rest.peek().decided().certificate().sequence();
-            ChainPoint start = new ChainPoint(first - 1, rest.peek().previousHead());
+        ArrayDeque<StoredGroup.Replayed> rest = new ArrayDeque<>(old.replayed());
+        while (!rest.isEmpty()) {
+            long first = rest.element().decided().certificate().sequence();
+            ChainPoint start = new ChainPoint(first - 1, rest.element().previousHead());
             BatchRange range = new BatchRange(start, new ArrayList<>(), Optional.empty(), false);
-            for (long bytes = 0; rest.hasNext() && bytes <= FILE_BYTES; ) {
-                StoredGroup.Replayed each = rest.next();
+            for (long bytes = 0; !rest.isEmpty() && bytes <= FILE_BYTES; ) {
+                StoredGroup.Replayed each = rest.remove();
                 Batch batch = each.decided().batch();
                 ChainPoint after = range.end().next(batch, each.root(), each.leafCount());
                 range.steps().add(new BatchRange.Step(batch, each.root(), each.leafCount(), Optional.empty(), after));
