@@ -246,6 +246,10 @@ class PartiesIT {
         assertTrue(clerk.renewReceipt(receipt).isPresent());
     }
 
+    private static Backups.Rebuilt rebuild(Path backup, GroupConfig old, Consortium parties) throws IOException {
+        return Backups.rebuild(List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.HONEST, IDS);
+    }
+
     private static Consent consent(Backups.Rebuilt rebuilt, String name) {
         return rebuilt.consent(key(name), key("new-" + name));
     }
@@ -259,10 +263,7 @@ class PartiesIT {
         List<PartyCard> forged = new ArrayList<>(parties.cards());
         forged.set(2, PartyCard.sign("c", key("forged"), key("new-c"), FreeAddresses.next(), Instant.now()));
         Consortium withForged = new Consortium(forged, 3);
-        assertRefused(
-                "c has an unexpected key",
-                () -> Backups.rebuild(
-                        List.of(backup), Backups.OldGroup.of(old), withForged, RULES, Registry.HONEST, IDS));
+        assertRefused("c has an unexpected key", () -> rebuild(backup, old, withForged));
         Backups.OldGroup confirmed = Backups.OldGroup.of(old)
                 .confirming("c", Optional.of(key("forged").id()));
         assertEquals(
@@ -285,16 +286,13 @@ class PartiesIT {
                                 : card)
                         .toList(),
                 3);
-        Backups.Rebuilt honest =
-                Backups.rebuild(List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.HONEST, IDS);
+        Backups.Rebuilt honest = rebuild(backup, old, parties);
         Backups.Rebuilt altered = Backups.rebuild(
                 List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.storing(text -> "bank D"), IDS);
-        Backups.Rebuilt elsewhere =
-                Backups.rebuild(List.of(backup), Backups.OldGroup.of(old), cards("new-"), RULES, Registry.HONEST, IDS);
+        Backups.Rebuilt elsewhere = rebuild(backup, old, cards("new-"));
         Consent a = consent(honest, "a");
         Consent b = consent(honest, "b");
-        Consent c = consent(
-                Backups.rebuild(List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.HONEST, IDS), "c");
+        Consent c = consent(rebuild(backup, old, parties), "c");
 
         assertRefused(
                 "d has consented to a state that differs", () -> complete(honest, "a", a, b, consent(altered, "d")));
@@ -312,10 +310,7 @@ class PartiesIT {
                         new Consent("c", c.successor(), c.sequence(), c.state(), c.key(), c.signature(), b.vote())));
         assertForgedCardNeedsConfirmation(backup, old, parties);
         assertRefused("not signed by that party", () -> honest.consent(key("d"), key("new-c")));
-        assertRefused(
-                "key of an old replica",
-                () -> Backups.rebuild(
-                        List.of(backup), Backups.OldGroup.of(old), founders, RULES, Registry.HONEST, IDS));
+        assertRefused("key of an old replica", () -> rebuild(backup, old, founders));
         assertRefused(
                 "belongs to parties",
                 () -> Backups.recover(
