@@ -250,6 +250,16 @@ class PartiesIT {
         return Backups.rebuild(List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.HONEST, IDS);
     }
 
+    private Consortium newCardsWithStandby() {
+        return new Consortium(
+                cards("new-").cards().stream()
+                        .map(card -> card.party().equals("b")
+                                ? card.withStandby(key("standby"), FreeAddresses.next(), key("b"), key("new-b"))
+                                : card)
+                        .toList(),
+                3);
+    }
+
     private static Consent consent(Backups.Rebuilt rebuilt, String name) {
         return rebuilt.consent(key(name), key("new-" + name));
     }
@@ -279,13 +289,7 @@ class PartiesIT {
         Backups.take(group.config, key("d"), backup);
         group.close();
         GroupConfig old = group.config;
-        Consortium parties = new Consortium(
-                cards("new-").cards().stream()
-                        .map(card -> card.party().equals("b")
-                                ? card.withStandby(key("standby"), FreeAddresses.next(), key("b"), key("new-b"))
-                                : card)
-                        .toList(),
-                3);
+        Consortium parties = newCardsWithStandby();
         Backups.Rebuilt honest = rebuild(backup, old, parties);
         Backups.Rebuilt altered = Backups.rebuild(
                 List.of(backup), Backups.OldGroup.of(old), parties, RULES, Registry.storing(text -> "bank D"), IDS);
