@@ -104,7 +104,7 @@ public final class BackupProvider implements Backups.Provider {
         GroupConfig.Rules rules = lost.rulesForThisHeap(options, n);
         seed(lost, lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
         GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);
-        Backups.Recovery report = lost.report(genesis);
+        Backups.Recovery report = lost.report(genesis, rules);
         report.warnings()
                 .forEach(warning -> LoggerFactory.getLogger(Backups.class).warn("{}", warning));
         return report;
@@ -171,7 +171,7 @@ public final class BackupProvider implements Backups.Provider {
         made.ifPresent(key -> config.keys().saveName(GroupConfig.AUTHORITY, key.id()));
         addresses.keySet().forEach(id -> config.saveIdentity("replica-" + id, keys.get(id)));
         config.save(target.folder().resolve(GroupConfig.FILE_NAME));
-        return lost.report(genesis);
+        return lost.report(genesis, rules);
     }
 
     @Override

@@ -112,7 +112,7 @@ public final class PartyRecovery implements Backups.Rebuilt {
 
     @Override
     public Backups.Recovery recovery() {
-        return lost.report(genesis);
+        return lost.report(genesis, terms.rules());
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Backups;
@@ -59,6 +60,14 @@ class RaisedLimitIT {
         assertEquals(
                 2_560,
                 GroupConfig.load(next.resolve(GroupConfig.FILE_NAME)).rules().storedMebibytesMax());
+
+        List<String> warnings = Backups.recover(
+                        List.of(folder.resolve("backup")),
+                        Backups.OldGroup.of(config, authority),
+                        new Backups.NewGroup(folder.resolve("small"), List.of(), Optional.of(config.rules())),
+                        IDS)
+                .warnings();
+        assertTrue(warnings.toString().contains("limit falls from 2560 to 1280 MiB"), warnings::toString);
     }
 
     @Test

@@ -49,7 +49,7 @@ final class NewGroupOptions {
             names = "--heap-mb",
             paramLabel = "N",
             description = "the Java heap size of the smallest replica, in MiB; the group's first limits are"
-                    + " derived from it (default: 2048)")
+                    + " derived from it (default: 2048; a recovery keeps the old limits)")
     private Optional<Integer> heapMegabytes = Optional.empty();
 
     @Option(
