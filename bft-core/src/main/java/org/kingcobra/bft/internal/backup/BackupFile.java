@@ -80,7 +80,6 @@ public final class BackupFile {
     /** Writes the contents, with the tile files of the restored state. */
     public static Backups.Backup write(Path file, GroupRecord group, StoredGroup.Restored state, Contents contents)
             throws IOException {
-
         try (Writer out = new Writer(file, group, state.historyId(), contents.heads())) {
             long last = contents.decisions().size();
             for (Message.Decided decided : contents.decisions()) {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,8 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.backup.BackupFile;
+import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -148,6 +151,31 @@ class EmbeddedBackupsTest {
                     warnings.stream().anyMatch(warning -> warning.contains("answered differently")),
                     from + ": " + warnings);
         }
+    }
+
+    @Test
+    void aBackupWithANewerCheckpointCannotHideTheWarningOfAnOlderOne() throws Exception {
+        GroupOptions options = GroupOptions.in(folder.resolve("old"));
+        Path newer = folder.resolve("newer");
+        for (Path backup : List.of(file, newer)) { // The clean stop between them takes a checkpoint.
+            try (ReplicaGroup group = Replicas.embedded(1, options, answering("a"));
+                    Client client = group.client(ALICE)) {
+                client.execute("line");
+                Backups.take(group, backup);
+            }
+        }
+        StoredGroup.Restored real = new StoredGroup(newer).restore(List.of(answering("a")));
+        assertTrue(real.contents().snapshot().orElseThrow().sequence() >= new StoredGroup(file).sequence());
+        Path withoutHeads = folder.resolve("forged");
+        var contents = new BackupFile.Contents(
+                real.contents().snapshot(), real.contents().decisions(), List.of());
+        BackupFile.write(withoutHeads, real.group(), real, contents);
+
+        StoredGroup both = new StoredGroup(List.of(file, withoutHeads), Optional.empty(), Optional.empty());
+        assertEquals(List.of(), both.restore(List.of(answering("a"))).warnings());
+        StoredGroup.Restored wrong = both.restore(List.of(answering("b")));
+        assertEquals(withoutHeads, wrong.source());
+        assertTrue(wrong.warnings().toString().contains("answered differently"), wrong.warnings()::toString);
     }
 
     private static Mount answering(String answer) {
