@@ -470,7 +470,9 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private boolean differs(VoterProgress voter) {
         ChainHead claimed = voter.claimedHead;
         ChainHead own = heads[Math.floorMod(claimed.sequence(), HEADS_KEPT)];
-        return own.sequence() == claimed.sequence() ? !own.equals(claimed) : voter.differs;
+        return (own.sequence() == claimed.sequence() && !own.equals(ChainHead.NONE))
+                ? !own.equals(claimed)
+                : voter.differs;
     }
 
     /** Whether other states keep these voters from a quorum for one of this replica's checkpoints. The group then soon stands still. */

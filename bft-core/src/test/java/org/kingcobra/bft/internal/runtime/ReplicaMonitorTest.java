@@ -303,6 +303,12 @@ class ReplicaMonitorTest {
     }
 
     @Test
+    void aClaimAboutBatchZeroCannotKeepARestartedReplicaFromBeingReady() {
+        monitor.heard(2, new ReplicaMonitor.ChainHead(0, Digest.hasher().add(2).digest()));
+        assertFalse(monitor.mayBeSplit(VOTERS));
+    }
+
+    @Test
     void aDifferingVoterMayMeanASplitUntilAQuorumAgrees() {
         Digest own = Digest.hasher().add(1).digest();
         monitor.executed(5, own);
