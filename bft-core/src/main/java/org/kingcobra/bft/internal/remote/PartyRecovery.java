@@ -74,7 +74,6 @@ public final class PartyRecovery implements Backups.Rebuilt {
                             .anyMatch(group -> group.chain().lastWith(key).isPresent()))) {
                 throw new IOException(
                         "the card of " + card.party() + " has the key of an old replica: ask for a new card");
-
             } else if (card.made().isAfter(Instant.now().plus(CLOCK_ERROR_MAX))) {
                 throw new IOException("the card of " + card.party() + " is dated " + card.made()
                         + ": correct the clock, and ask for a new card");
@@ -148,10 +147,7 @@ public final class PartyRecovery implements Backups.Rebuilt {
         Map<ClientId, ByteString> signatures = new TreeMap<>();
         for (Consent consent : consents) {
             int id = genesis.charter().operators().indexOf(consent.party());
-            checkArgument(
-                    id >= 0,
-                    "%s has consented, but has no card: compare your cards with that party's",
-                    consent.party());
+            checkArgument(id >= 0, "%s has consented, but has no card: compare your cards", consent.party());
             check(consent, id);
             checkArgument(
                     votes.put(id, consent.vote()) == null, "%s has two consents: give each once", consent.party());
@@ -199,7 +195,8 @@ public final class PartyRecovery implements Backups.Rebuilt {
         String party = consent.party();
         checkArgument(
                 consent.sequence() == succession.sequence(),
-                "%s has consented to batch %s, and your longest backup ends with batch %s: exchange all backups, and consent again",
+                "%s has consented to batch %s, and your longest backup ends with batch %s: leave its consent out."
+                        + " Only if too few parties have signed your batch, exchange all backups and consent again",
                 party,
                 consent.sequence(),
                 succession.sequence());

@@ -304,6 +304,8 @@ class PartiesIT {
                 "needs the consents of 3", () -> complete(altered, "a", consent(altered, "c"), consent(altered, "d")));
         assertRefused("another group", () -> complete(honest, "a", a, b, consent(elsewhere, "c")));
         assertRefused("b has two consents", () -> complete(honest, "a", a, b, b));
+        Consent longer = new Consent("c", c.successor(), c.sequence() + 1, c.state(), c.key(), c.signature(), c.vote());
+        assertRefused("leave its consent out", () -> complete(honest, "a", a, b, longer));
         assertRefused(
                 "was altered",
                 () -> complete(
