@@ -219,7 +219,7 @@ class ConcurrencyLimitTest {
         List<Caller> callers = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
             callers.add(new Caller(5 * SECOND));
-            callers.get(i).callAt(2 * i * costMicros);
+            callers.get(i).callAt(2L * i * costMicros);
         }
         Random random = new Random(1);
         for (long micros = 15 * SECOND; micros < 360 * SECOND; micros += costMicros / load) {
