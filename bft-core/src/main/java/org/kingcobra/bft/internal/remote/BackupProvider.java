@@ -105,8 +105,7 @@ public final class BackupProvider implements Backups.Provider {
         seed(lost, lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
         GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);
         Backups.Recovery report = lost.report(genesis, rules);
-        report.warnings()
-                .forEach(warning -> LoggerFactory.getLogger(Backups.class).warn("{}", warning));
+        report.warnings().forEach(LoggerFactory.getLogger(Backups.class)::warn);
         return report;
     }
 
@@ -116,10 +115,7 @@ public final class BackupProvider implements Backups.Provider {
         requireNew(target.folder(), from);
         LostGroup lost = new LostGroup(from, known.config(), mounts);
         Configuration last = lost.chain().newest();
-        ByteString nonce = lost.old.group().genesis().nonce();
-        if (known.config().isEmpty() && lost.old.group().rules().commitIn(nonce).equals(nonce)) {
-            throw new IOException("the group was not embedded: specify its group.yaml with --config or OldGroup.of");
-        }
+        lost.requireConfigUnlessEmbedded();
         requireOwner(last, known.authority());
         known.config().ifPresent(networked -> requireStopped(lost.config()));
         Optional<Identity> made = last.authority().isPresent() ? Optional.empty() : Optional.of(Identities.generate());

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.group;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -84,8 +85,17 @@ class RecoverCommandIT {
             expect(0, "recover --rehearse --from ~/stale --config ~/group.yaml", "would reach batch");
             expect(0, "recover --rehearse --from ~/stale --config ~/old/group.yaml --dir ~/new");
             expect(2, "recover --rehearse --from ~/group.yaml --config ~/group.yaml", "not a backup");
+            expect(2, "recover --rehearse --from ~/stale", "--config");
             assertFalse(Files.exists(folder.resolve("new")));
         }
+    }
+
+    @Test
+    void aRehearsalDoesNotTurnOffTheChecksOfOptions() {
+        assertAll(
+                () -> expect(2, "recover --rehearse --confg ~/group.yaml --from ~/stale", "--confg"),
+                () -> expect(2, "recover --rehearse --from ~/stale --keys ~/old ~/second", "second"),
+                () -> expect(2, "recover --rehearse=false --from ~/stale", "--rehearse"));
     }
 
     @Test
