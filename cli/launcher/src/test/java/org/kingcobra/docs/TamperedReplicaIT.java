@@ -94,7 +94,7 @@ class TamperedReplicaIT {
                 .out();
         assertTrue(json.startsWith("{\"schema\":\"kingcobra.status\",\"version\":1,"), json);
         assertTrue(json.matches(".*\"id\":4,[^{]*\"role\":\"voter\",[^{]*\"convicted\":false.*\n"), json);
-        assertTrue(json.matches(".*\"convicted_replica\",[^}]*\"replica 3\",\"evidence\":\"proof\".*\n"), json);
+        assertTrue(json.matches(".*\"convicted_replica\",[^}]*\"retired replica 3\",\"evidence\":\"proof\".*\n"), json);
         CommandRun status = run("status", "--as", "authority", "--timeout-ms", "60000");
         assertTrue(status.out().contains("replaced by standby 4"), status::toString);
         assertTrue(run("govern", "lift", "0", "no reason").err().contains("not convicted"));
