@@ -78,7 +78,7 @@ record StoredHistory(
             Optional<LogOwner> owner = LogOwner.decode(bytes);
             Optional<GroupRecord> group = owner.flatMap(named -> groups.stream()
                     .filter(each -> each.genesis().groupId().equals(named.group()))
-                    .findFirst());
+                    .reduce((first, later) -> first.knowing(later.chain())));
             for (Extent extent : group.isPresent() ? extents(log, bytes) : List.<Extent>of()) {
                 found.add(new StoredHistory(
                         folder, group.get(), owner.get().historyId(), extent, () -> read(log, bytes, extent), tiles));
