@@ -518,8 +518,15 @@ class HistoryCommandIT {
                         .toArray(String[]::new));
 
         assertEquals(List.of(ExitCode.OK, ExitCode.FOUND_WRONG), List.of(plain.status(), wrong.status()));
-        assertTrue(plain.lines().get(0).endsWith(CLERK.id().abbreviated() + " Close (0 bytes)"), plain.toString());
-        assertEquals(plain.lines().get(1), wrong.lines().get(0));
+        // The clerk resends this command to the new voters, and the list shows each time that it was ordered.
+        String close = CLERK.id().abbreviated() + " Close (0 bytes)";
+        assertTrue(plain.lines().get(0).endsWith(close), plain.toString());
+        assertEquals(
+                plain.lines().stream()
+                        .dropWhile(line -> line.endsWith(close))
+                        .findFirst()
+                        .orElseThrow(),
+                wrong.lines().get(0));
         assertTrue(wrong.lines().get(1).startsWith("DIFFERS: in batch " + firstBatch), wrong.toString());
         assertTrue(wrong.out().contains("DONE \"99\""), wrong.toString());
     }
