@@ -69,8 +69,8 @@ record StoredHistory(
         ReadOnlyStorage replica = new ReadOnlyStorage(SetAsideFolder.replicaOf(folder));
         LogSalvage log = new LogSalvage(files);
         List<GroupRecord> groups = new ArrayList<>();
-        GroupRecord.fromFile(files.read(GroupRecord.FILE)).ifPresent(groups::add);
         GroupRecord.fromFile(replica.read(GroupRecord.FILE)).ifPresent(groups::add);
+        GroupRecord.fromFile(files.read(GroupRecord.FILE)).ifPresent(groups::add);
         known.ifPresent(groups::add);
         Function<Digest, ByteString> tiles = root -> replica.readTile(root.toString(), 0, Integer.MAX_VALUE);
         List<StoredHistory> found = new ArrayList<>();
