@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -170,9 +171,16 @@ class HistoriesIT {
         backDateThreeFolders();
         group.start(1, 2, 3);
         write("fork", 100);
-        // A checkpoint must cut the batches that replica 0 knows. Otherwise the three see their old votes, as in the
-        // test above.
-        write("x".repeat(48 << 10), 64);
+        // The logs must lose the batches that replica 0 knows, or the three see their old votes, as in the test above.
+        List<Path> segments = new ArrayList<>();
+        for (int id = 1; id < 4; id++) {
+            try (var files = Files.newDirectoryStream(group.folder(id), "log-*")) {
+                files.forEach(segments::add);
+            }
+        }
+        while (segments.stream().anyMatch(Files::exists)) {
+            write("x".repeat(48 << 10), 32);
+        }
 
         String reason = group.join(0, ChronicleGroup.options(0)).awaitStop().orElseThrow();
 
