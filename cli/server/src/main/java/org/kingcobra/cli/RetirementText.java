@@ -3,7 +3,7 @@ package org.kingcobra.cli;
 import com.google.common.base.Ascii;
 import org.kingcobra.bft.membership.ReplicaKey;
 
-/** What an offline report says about an accused key. It cannot know whether the group has retired that key in the meantime. */
+/** The text about an accused key in an offline report, which cannot know whether the group has retired that key in the meantime. */
 public final class RetirementText {
     private RetirementText() {}
 
