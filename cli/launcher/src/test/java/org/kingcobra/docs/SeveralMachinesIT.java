@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +68,14 @@ class SeveralMachinesIT {
         expect(0, folder, govern + "await 3");
         expect(0, folder, "client --config group/group.yaml key next");
         assertTrue(expect(2, folder, govern + "authority 3 alice bob").contains("a threshold from 1 to 2"));
-        assertTrue(expect(0, folder, govern + "authority 2 alice bob gateway").contains("governed by 2 of the keys"));
+        String proven = expect(0, folder, govern + "--as bob prove-key").strip();
+        String other = expect(0, folder, govern + "--as next prove-key").substring(0, 64);
+        for (String unproven : List.of(other, other + proven.substring(64))) {
+            assertTrue(
+                    expect(2, folder, govern + "authority 2 alice " + unproven).contains("prove-key"));
+        }
+        assertTrue(expect(0, folder, govern + "authority 2 alice gateway " + proven)
+                .contains("governed by 2 of the keys"));
         saveAndVerifyAReceipt(folder);
         assertTrue(expect(1, folder, govern + "--as bob --if-configuration 0 replace 3 next")
                 .contains("CONFIGURATION_CHANGED"));
