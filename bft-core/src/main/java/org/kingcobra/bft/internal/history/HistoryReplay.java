@@ -7,14 +7,11 @@ import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.kingcobra.bft.GroupConfig;
@@ -104,8 +101,6 @@ public final class HistoryReplay {
         }
     }
 
-    private record Checked(BatchRange range, Optional<Long> forged) {}
-
     private final CertifiedHistory history;
     private final List<Mount> mounts;
     private final Listener listener;
@@ -169,6 +164,14 @@ public final class HistoryReplay {
         FutureTask<Result> task = new FutureTask<>(() -> executeAll(start));
         new Thread(null, task, "kingcobra-replay", STACK_BYTES).start();
         try {
+            return await(task);
+        } finally {
+            verifiers.shutdownNow();
+        }
+    }
+
+    private static <T> T await(FutureTask<T> task) throws IOException {
+        try {
             return requireNonNull(Uninterruptibles.getUninterruptibly(task));
         } catch (ExecutionException e) {
             Throwable cause = requireNonNull(e.getCause());
@@ -180,8 +183,6 @@ public final class HistoryReplay {
             Throwables.throwIfInstanceOf(cause, IOException.class);
             Throwables.throwIfUnchecked(cause);
             throw new IllegalStateException(e);
-        } finally {
-            verifiers.shutdownNow();
         }
     }
 
@@ -208,7 +209,7 @@ public final class HistoryReplay {
                 .map(step -> step.after().sequence());
     }
 
-    private Result executeAll(Optional<BatchExecutor> start) throws HistoryException, MalformedStateException {
+    private Result executeAll(Optional<BatchExecutor> start) throws IOException, MalformedStateException {
         HistoryProof.Span oldest = history.spans.get(0);
         BatchExecutor executor =
                 start.orElseGet(() -> executorOf(oldest.group().withHistory(oldest.historyId()), mounts));
@@ -234,37 +235,29 @@ public final class HistoryReplay {
         return next;
     }
 
-    private void executeSpan(HistoryProof.Span span, BatchExecutor executor) throws HistoryException {
-        List<Piece<Path>> pieces = history.piecesOf(span);
-        ArrayDeque<ForkJoinTask<Optional<Checked>>> ahead = new ArrayDeque<>();
-        Iterator<Piece<Path>> unread = pieces.iterator();
-        for (Piece<Path> piece : pieces) {
-            while (ahead.size() < 2 && unread.hasNext()) {
-                Piece<Path> next = unread.next();
-                ahead.add(verifiers.submit(() -> read(next, span.group())));
-            }
-            Checked checked = ahead.remove()
-                    .join()
-                    .orElseThrow(() -> new HistoryException(
-                            piece.file() + " has changed while it was read: work on a copy of the folder"));
-            if (checked.forged().isPresent()) {
-                throw new HistoryException(
-                        "batch " + checked.forged().get()
-                                + " holds a command that its caller has not signed, so more than f replicas were faulty: keep these files as evidence");
-            }
-            for (BatchRange.Step step : checked.range().steps()) {
+    private void executeSpan(HistoryProof.Span span, BatchExecutor executor) throws IOException {
+        List<BatchRange.Step> steps = List.of();
+        for (Piece<Path> piece : history.piecesOf(span)) {
+            FutureTask<BatchRange> next = new FutureTask<>(() -> readSigned(piece, span.group()));
+            verifiers.execute(next);
+            for (BatchRange.Step step : steps) {
                 executeBatch(step, executor, span.checkpoint());
             }
+            steps = await(next).steps();
+        }
+        for (BatchRange.Step step : steps) {
+            executeBatch(step, executor, span.checkpoint());
         }
     }
 
-    private Optional<Checked> read(Piece<Path> piece, GroupConfig group) {
-        try {
-            BatchRange range = history.read(piece);
-            return Optional.of(new Checked(range, firstForged(range, group)));
-        } catch (HistoryException e) {
-            return Optional.empty();
+    private BatchRange readSigned(Piece<Path> piece, GroupConfig group) throws HistoryException {
+        BatchRange range = history.read(piece);
+        Optional<Long> forged = firstForged(range, group);
+        if (forged.isPresent()) {
+            throw new HistoryException("batch " + forged.get() + " holds a command that its caller has not signed,"
+                    + " so more than f replicas were faulty: keep these files as evidence");
         }
+        return range;
     }
 
     private void executeBatch(BatchRange.Step step, BatchExecutor executor, Optional<SignedHead> checkpoint)
