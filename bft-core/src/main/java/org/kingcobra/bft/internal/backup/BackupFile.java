@@ -201,10 +201,13 @@ public final class BackupFile {
             }
             checkArgument(Arrays.equals(sha256.digest(), in.readNBytes(Digest.BYTES)), "its checksum does not match");
             return decode(file, entries);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            entries.clear();
             channel.close();
             throw new IOException(
-                    file + " is damaged, truncated or not a backup of this release: " + e.getMessage(), e);
+                    file + " is damaged, truncated, too large for the heap or not a backup of this release: "
+                            + e.getMessage(),
+                    e);
         }
     }
 

@@ -63,6 +63,22 @@ record StoredHistory(
         return !Files.isDirectory(source);
     }
 
+    /** If this candidate goes beyond another's verified checkpoint, its own state is not needed: only its later batches are. */
+    StoredHistory startingAt(StoredHistory verified) {
+        long later = extent.decided() - verified.extent.checkpoint();
+        if (later <= 0 || extent.snapshot().equals(verified.extent.snapshot())) {
+            return this;
+        }
+        Supplier<BackupFile.Contents> rest = () -> {
+            BackupFile.Contents own = contents.get();
+            int count = own.decisions().size();
+            var decisions = own.decisions().subList((int) Math.max(0, count - later), count);
+            return new BackupFile.Contents(verified.contents.get().snapshot(), decisions, own.heads());
+        };
+        Extent reach = new Extent(verified.extent.snapshot(), extent.decided(), extent.voted(), extent.decisions());
+        return new StoredHistory(source, verified.group, verified.historyId, reach, rest, verified.tiles);
+    }
+
     /** The candidates that a folder with a log offers: one for each snapshot, and one from the genesis. */
     static List<StoredHistory> inFolder(Path folder, Optional<GroupRecord> known) {
         ReadOnlyStorage files = new ReadOnlyStorage(folder);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 
+import com.google.common.io.MoreFiles;
 import com.google.common.io.Resources;
 import com.google.common.primitives.Bytes;
 import java.io.IOException;
@@ -176,6 +177,42 @@ class EmbeddedBackupsTest {
         StoredGroup.Restored wrong = both.restore(List.of(answering("b")));
         assertEquals(withoutHeads, wrong.source());
         assertTrue(wrong.warnings().toString().contains("answered differently"), wrong.warnings()::toString);
+    }
+
+    /** A fixed release does not reach the newer checkpoint from the older one. It must lose neither that state nor the later batches. */
+    @Test
+    void aCutBackupWithANewerCheckpointDoesNotDisplaceALongerOne() throws Exception {
+        Path old = folder.resolve("old");
+        List<Mount> release = List.of(answering("a"));
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), answering("a"));
+                Client client = group.client(ALICE)) {
+            client.execute("before the checkpoint of a clean stop");
+        }
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), answering("a"));
+                Client client = group.client(ALICE)) {
+            client.execute("after it");
+            Backups.take(group, file);
+            group.crash(0);
+        }
+        StoredGroup.Restored real = new StoredGroup(file).restore(release);
+        Path cut = folder.resolve("cut");
+        BackupFile.write(
+                cut, real.group(), real, new BackupFile.Contents(real.contents().snapshot(), List.of(), List.of()));
+        for (Path each : MoreFiles.listFiles(old.resolve("replica-0"))) {
+            if (String.valueOf(each.getFileName()).startsWith("snapshot")) {
+                Files.delete(each);
+            }
+        }
+        StoredGroup.Restored longer = new StoredGroup(old).restore(release);
+        assertEquals(Optional.empty(), longer.contents().snapshot());
+
+        StoredGroup.Restored both =
+                new StoredGroup(List.of(cut, old), Optional.empty(), Optional.empty()).restore(List.of(answering("b")));
+
+        assertEquals(longer.executor().sequence(), both.executor().sequence());
+        assertEquals(
+                new StoredGroup(cut).sequence(),
+                both.contents().snapshot().orElseThrow().sequence());
     }
 
     private static Mount answering(String answer) {

@@ -183,7 +183,7 @@ class BackupsIT {
                 last + 1, recover(forged, "alone", ChronicleGroup.AUTHORITY).sequence());
         Backups.Recovery both = rehearse(forged, real);
         assertEquals(real, both.source());
-        assertTrue(both.warnings().toString().contains("does not lead to the certified state"), both::toString);
+        assertTrue(both.warnings().toString().contains("no quorum has signed batch"), both::toString);
 
         Path branch = continued(early, last, Batch.of(List.of(ByteString.copyFromUtf8("other"))));
         assertRefused("contradict each other", () -> rehearse(forged, branch));
