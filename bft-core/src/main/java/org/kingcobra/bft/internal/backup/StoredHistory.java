@@ -66,7 +66,7 @@ record StoredHistory(
     /** If this candidate goes beyond another's verified checkpoint, its own state is not needed: only its later batches are. */
     StoredHistory startingAt(StoredHistory verified) {
         long later = extent.decided() - verified.extent.checkpoint();
-        if (later <= 0 || extent.snapshot().equals(verified.extent.snapshot())) {
+        if (later <= 0 || !historyId.equals(verified.historyId) || extent.snapshot.equals(verified.extent.snapshot)) {
             return this;
         }
         Supplier<BackupFile.Contents> rest = () -> {
@@ -76,7 +76,7 @@ record StoredHistory(
             return new BackupFile.Contents(verified.contents.get().snapshot(), decisions, own.heads());
         };
         Extent reach = new Extent(verified.extent.snapshot(), extent.decided(), extent.voted(), extent.decisions());
-        return new StoredHistory(source, verified.group, verified.historyId, reach, rest, verified.tiles);
+        return new StoredHistory(source, verified.group, historyId, reach, rest, verified.tiles);
     }
 
     /** The candidates that a folder with a log offers: one for each snapshot, and one from the genesis. */

@@ -47,6 +47,7 @@ import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
 
@@ -187,6 +188,25 @@ class BackupsIT {
 
         Path branch = continued(early, last, Batch.of(List.of(ByteString.copyFromUtf8("other"))));
         assertRefused("contradict each other", () -> rehearse(forged, branch));
+
+        Path honest = continued(real, last + 2, Batch.EMPTY);
+        Path rival = continued(real, last + 3, Batch.of(List.of(ByteString.copyFromUtf8("other"))));
+        assertEquals(honest, rehearse(honest, relabeled(rival)).source(), "a false history id must not hide a fork");
+    }
+
+    /** The same last batches under an invented history id, with padding in place of the checkpoint. */
+    private Path relabeled(Path backup) throws Exception {
+        StoredGroup.Restored old = new StoredGroup(backup).restore(List.of(Chronicle.MOUNT));
+        List<Message.Decided> decisions = new ArrayList<>(old.contents().decisions());
+        while (decisions.size() < old.executor().sequence()) {
+            decisions.add(0, decisions.get(0));
+        }
+        var contents = new BackupFile.Contents(Optional.empty(), decisions, List.of());
+        var state = new StoredGroup.Restored(
+                old.executor(), backup, old.group(), Digest.of(new byte[1]), 0, contents, List.of(), List.of());
+        Path file = folder.resolve("relabeled");
+        BackupFile.write(file, old.group(), state, contents);
+        return file;
     }
 
     private Backups.Recovery rehearse(Path... backups) throws IOException {
