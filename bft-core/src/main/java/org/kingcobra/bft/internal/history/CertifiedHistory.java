@@ -186,7 +186,8 @@ public final class CertifiedHistory {
             notes.add("Group " + nameOf(spans.get(i)) + " was recovered from batch " + batch + " of group "
                     + nameOf(lost) + "."
                     + (lost.stored() > batch
-                            ? " The recovery has dropped the later batches, up to " + lost.stored() + "."
+                            ? " The recovery has dropped any later batches. The files claim some, up to "
+                                    + lost.stored() + "."
                             : ""));
         }
         return notes;

@@ -292,7 +292,9 @@ final class HistoryProof {
         OptionalLong later = index.firstAfter(last);
         if (later.isPresent()) {
             throw new HistoryException("the history lacks "
-                    + new BatchRangeIndex.Hole(last, new ChainPoint(later.getAsLong() - 1, Digest.ZERO)) + USE_ANOTHER);
+                    + new BatchRangeIndex.Hole(last, new ChainPoint(later.getAsLong() - 1, Digest.ZERO)) + USE_ANOTHER
+                    + ", or leave out "
+                    + index.holding(later.getAsLong()).get(0).file() + ", whose batches are unproven");
         }
     }
 

@@ -177,6 +177,14 @@ class HistoryProofTest {
     }
 
     @Test
+    void aHoleThatOnlyAnUnsignedFileClaimsNamesThatFile() {
+        ByteString unsigned = BatchRangeCodec.compact(FORGED.between(25, 30));
+        String message = String.valueOf(assertThrows(HistoryException.class, () -> proven(FIRST, SECOND, unsigned))
+                .getMessage());
+        assertTrue(message.contains("000000000000000026-"), message);
+    }
+
+    @Test
     void overlappingAndTornFilesCompleteEachOther() throws IOException {
         assertEquals(
                 TRUE.end(),
