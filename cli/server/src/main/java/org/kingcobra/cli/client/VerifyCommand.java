@@ -102,6 +102,9 @@ public final class VerifyCommand implements Callable<Integer> {
                 out.print("VALID: group " + next.genesis().groupId().abbreviated() + " succeeds group "
                         + trusted.genesis().groupId().abbreviated() + ".\nIt continues after batch " + proof.sequence()
                         + ", with the consent of " + proof.authority() + ".\n");
+                String unsigned = next.genesis().charter().parties().isEmpty() ? "addresses and settings" : "addresses";
+                out.print("Its " + unsigned + " are not signed, so confirm them with the replicas' operators: "
+                        + next.addresses() + "\n");
             }
         } catch (GroupStartException e) {
             reason = Optional.of(String.valueOf(e.getMessage()));

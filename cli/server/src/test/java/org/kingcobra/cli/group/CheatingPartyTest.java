@@ -93,6 +93,19 @@ class CheatingPartyTest {
         assertTrue(run.out().contains("clients"), run.out());
     }
 
+    @Test
+    void theVerdictOnASuccessorShowsItsUnsignedAddresses(@TempDir Path folder) {
+        GroupConfig old = cards("a").found(GroupConfig.Rules.defaults(), Map.of(), folder);
+        Path trusted = folder.resolve("trusted.yaml");
+        old.save(trusted);
+        GroupConfig next = successorOf(old.withHistory(Digest.of(new byte[] {1})));
+
+        String verdict =
+                verify(next.withAddress(0, new Address("rival", 1)), trusted).out();
+
+        assertTrue(verdict.contains("not signed") && verdict.contains("rival:1"), verdict);
+    }
+
     private static CommandRun verify(GroupConfig next, Path trusted) {
         Path file = trusted.resolveSibling("next.yaml");
         next.save(file);
