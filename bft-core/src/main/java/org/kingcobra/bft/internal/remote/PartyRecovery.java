@@ -99,7 +99,7 @@ public final class PartyRecovery implements Backups.Rebuilt {
             if (!card.key().equals(expected.remove(card.party()))) {
                 throw new IOException(
                         "the card of " + card.party()
-                                + " has an unexpected key. A party copies its authority.p12 into the new folder before it makes its card."
+                                + " has an unexpected key. That party must copy its authority.p12 into an empty folder, and make its card again there."
                                 + " If the key is really new, let that party read it to you, and use --change PARTY=KEY or OldGroup.confirming");
             }
         }
@@ -173,8 +173,8 @@ public final class PartyRecovery implements Backups.Rebuilt {
         String party = cards.get(replicaId(replicaKey)).party();
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         if (Files.exists(file)) {
-            throw new IOException(
-                    file + " exists, and a recovery never overwrites a file: specify the folder of your new card");
+            throw new IOException(file
+                    + " exists: start your replica if you have recovered already, or else use your new card's folder");
         }
         for (int id : Maps.filterValues(
                         config.chain().newest().members(),
@@ -183,7 +183,7 @@ public final class PartyRecovery implements Backups.Rebuilt {
             Path data = GroupFolder.replica(folder, id);
             if (Files.exists(data)) {
                 throw new IOException(
-                        data + " exists: if an interrupted recovery has left it, delete the replicas' folders there");
+                        data + " exists: if an interrupted recovery has left it, move the replicas' folders away");
             }
             lost.seed(successor, id, votes, data);
         }
