@@ -44,7 +44,7 @@ public final class ClientFolder implements ClientMemory, AutoCloseable {
      */
     public static ClientFolder in(Path folder) throws IOException {
         Files.createDirectories(folder);
-        FolderLock lock = FolderLock.take(folder, LOCK_FILE, "memory");
+        FolderLock lock = FolderLock.take(folder, LOCK_FILE, "client");
         try {
             return new ClientFolder(folder, lock);
         } catch (IOException e) {

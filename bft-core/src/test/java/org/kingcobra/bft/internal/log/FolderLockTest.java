@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -20,7 +21,9 @@ class FolderLockTest {
     void aRefusedSecondUseLeavesTheFolderLockedForOtherProcesses(@TempDir Path folder) throws Exception {
         try (FileStorage replica = FileStorage.open(folder);
                 ClientFolder client = ClientFolder.in(folder.resolve("client"))) {
-            assertThrows(IOException.class, () -> FileStorage.open(folder));
+            String refusal = assertThrows(IOException.class, () -> FileStorage.open(folder))
+                    .toString();
+            assertTrue(refusal.endsWith("Only a different replica may use another folder instead"), refusal);
             assertThrows(IOException.class, () -> ClientFolder.in(folder.resolve("client")));
 
             Process other = ChildJvm.quick()
