@@ -117,7 +117,10 @@ public final class Transport implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(
-                    "cannot listen on " + address + ": " + Connection.describe(bound.cause()), bound.cause());
+                    "cannot listen on " + address + ": " + Connection.describe(bound.cause())
+                            + ". Free that port, choose the local address with --listen, or record another address with"
+                            + " 'kingcobra govern move'",
+                    bound.cause());
         }
         listener = Optional.of(bound.channel());
     }

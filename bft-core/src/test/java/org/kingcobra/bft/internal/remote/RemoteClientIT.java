@@ -217,7 +217,7 @@ class RemoteClientIT {
         Map.of(
                         "folder",
                         ChronicleGroup.options(0),
-                        "cannot listen",
+                        "record another address with 'kingcobra govern move'",
                         ChronicleGroup.options(0).withData(other),
                         "wrong key for replica 0",
                         ChronicleGroup.options(1))
