@@ -123,6 +123,14 @@ class SwappedCardTest {
     }
 
     @Test
+    void theCardOfAnEarlierRotationIsRefusedAsOld() {
+        assertWaits(party -> party.renew("acme", card), "acme", "bolt");
+        as("cedar").renew("acme", card);
+
+        assertRefused(RefusedException.class, "an old card", () -> as("bolt").renew("acme", card));
+    }
+
+    @Test
     void aLostKeyIsReplacedWithoutItsApprovalAndWithoutThoseOfAPlannedRotation() {
         assertWaits(party -> party.withId("rotation").renew("acme", card), RIVALS);
         assertWaits(party -> party.withId("rotation").replaceLostKey("acme", card), "delta", "bolt");

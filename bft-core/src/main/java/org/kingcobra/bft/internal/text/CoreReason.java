@@ -152,9 +152,9 @@ public enum CoreReason implements Reason {
             "replica id {0} is taken: choose a free one, or correct that replica with 'govern move' or 'remove'"),
     NO_SUCH_REPLICA("the group has no replica {0}"),
     ADDRESS_MISSING("expected an address to move to"),
-    KEY_USED_BEFORE(
-            "the group has used key {0} before. If you have repeated a change, it is done: run 'govern refresh'."
-                    + " To correct an address, run 'govern move'. Otherwise generate a new key"),
+    KEY_USED_BEFORE("the group has used key {0} before. If it comes from an old card, ask that party for its new one."
+            + " If you have repeated a change, it is done: run 'govern refresh'."
+            + " To correct an address, run 'govern move'. Otherwise generate a new key"),
     LOWER_F_NOT_ALLOWED("the group would tolerate {0} faults instead of {1}: allow a lower f explicitly"),
     INVALID_PARTY_NAME("expected the name of a party"),
     INVALID_ADDRESS("expected an address of at most {0} visible ASCII characters"),
