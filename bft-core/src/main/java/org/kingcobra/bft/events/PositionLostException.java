@@ -70,7 +70,8 @@ public final class PositionLostException extends RuntimeException {
      * gets exactly the events since that recovery. Its data still contains the effects of the lost events.
      *
      * @return empty unless the reason is {@link Reason#OTHER_HISTORY}, and the group was recovered from a backup that
-     *     ends before the follower's position
+     *     ends at an event that the follower is known to have passed. So it is usually empty for a follower that has
+     *     missed an earlier recovery too
      */
     public Optional<EventPosition> recovered() {
         return recovered;

@@ -354,7 +354,7 @@ class EventFollowerTest {
     void theStateAndThePositionsKeepTheirBytes() throws InterruptedException {
         write("a", "b", "c", "d");
         assertEquals(
-                "4-358c65e8d107e646 c24bda29",
+                "4-e2c8a44301f10000 e2a6a2b9",
                 page(fromOldest()).position() + " "
                         + group.stateRoots()
                                 .getOrDefault(Diary.NAME, Digest.ZERO)

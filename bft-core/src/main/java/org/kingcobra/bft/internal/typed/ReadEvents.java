@@ -45,7 +45,7 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
      *
      * @param position the last event that was examined. Without a page, it is the position before the oldest retained event
      * @param recovered with {@link Outcome#OTHER_HISTORY}: the last event that the latest recovery kept, if the query's
-     *     position is later
+     *     position is known to follow from it
      */
     public record Page(Outcome outcome, List<Event> events, Position position, Optional<Position> recovered) {
         public Page(Outcome outcome, List<Event> events, Position position) {

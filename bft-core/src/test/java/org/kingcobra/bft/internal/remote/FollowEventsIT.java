@@ -279,4 +279,54 @@ class FollowEventsIT {
             assertEquals(List.of("other"), texts(follower.next()));
         }
     }
+
+    @Test
+    void afterSeveralRecoveriesAFollowerIsOfferedOnlyAPositionThatItHasPassed() throws Exception {
+        List<EventPosition> original;
+        try (ReplicaGroup group = Replicas.embedded(1, DIARY)) {
+            original = backUpBeforeEach(group, "a", "b", "c");
+        }
+        List<EventPosition> second;
+        try (ReplicaGroup group = recoverBefore("b")) {
+            second = backUpBeforeEach(group, "x", "y");
+        }
+        EventPosition afterAbc = original.get(2);
+        EventPosition afterAxy = second.get(2);
+
+        try (ReplicaGroup group = recoverBefore("y")) {
+            assertEquals(Optional.empty(), offeredTo(afterAbc, group), "it would skip x");
+            assertEquals(Optional.of(second.get(1)), offeredTo(afterAxy, group));
+        }
+        try (ReplicaGroup group = recoverBefore("c")) {
+            assertEquals(Optional.empty(), offeredTo(afterAxy, group), "it would skip b");
+        }
+        try (ReplicaGroup group = recoverBefore("x")) {
+            assertEquals(Optional.of(original.get(0)), offeredTo(afterAbc, group));
+            assertEquals(Optional.of(original.get(0)), offeredTo(afterAxy, group));
+        }
+    }
+
+    /** Writes the texts, and returns the positions of all events of the group. */
+    private List<EventPosition> backUpBeforeEach(ReplicaGroup group, String... texts) throws Exception {
+        Client client = group.client(WRITER);
+        for (String text : texts) {
+            Backups.take(group, folder.resolve(text + ".backup"));
+            client.call(new Write(text));
+        }
+        return EventFollower.of(client, Diary.NAME, Written.class).next().events().stream()
+                .map(EventPage.Event::position)
+                .toList();
+    }
+
+    private ReplicaGroup recoverBefore(String text) throws Exception {
+        GroupOptions options = GroupOptions.in(folder.resolve(text));
+        Backups.recover(folder.resolve(text + ".backup"), 1, options, DIARY);
+        return Replicas.embedded(1, options, DIARY);
+    }
+
+    private static Optional<EventPosition> offeredTo(EventPosition lost, ReplicaGroup group) {
+        EventFollower<Written> follower = EventFollower.of(group.client(WRITER), Diary.NAME, Written.class);
+        follower.seek(lost);
+        return assertThrows(PositionLostException.class, follower::next).recovered();
+    }
 }

@@ -1,6 +1,7 @@
 package org.kingcobra.workload.consortium;
 
 import com.google.protobuf.ByteString;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -78,8 +79,7 @@ final class ModelEvents {
         }
         var event = new ReadEvents.Event(
                 new ReadEvents.Position(
-                        all.size() + 1L,
-                        hash.digest().bytes().asReadOnlyByteBuffer().getLong()),
+                        all.size() + 1L, withBranch(hash.digest().bytes().asReadOnlyByteBuffer())),
                 call.nowMicros(),
                 topic,
                 body);
@@ -92,6 +92,21 @@ final class ModelEvents {
                         || retainedBytes() > Factoring.retainedBytes(call.version()))) {
             dropped.set(dropped.get() + 1);
         }
+    }
+
+    /** The first event of each group names its branch in the last four bytes, and later events repeat them. */
+    private long withBranch(ByteBuffer digest) {
+        ReadEvents.Position last = position(all.size());
+        ByteBuffer hash = ByteBuffer.allocate(Long.BYTES).putLong(digest.getLong());
+        return all.isEmpty() || recovered.get().equals(Optional.of(last))
+                ? hash.putShort(6, (short) (last.hash() >> 48)).getLong(0)
+                : hash.putInt(4, (int) last.hash()).getLong(0);
+    }
+
+    private static boolean leadsTo(ReadEvents.Position kept, ReadEvents.Position lost) {
+        boolean isSameBranch = (int) lost.hash() == (int) kept.hash();
+        boolean forksThere = (short) lost.hash() == (short) (kept.hash() >> 48);
+        return kept.number() < lost.number() && (isSameBranch || forksThere);
     }
 
     private static int sizeOf(ReadEvents.Event event) {
@@ -132,7 +147,7 @@ final class ModelEvents {
                     ReadEvents.Outcome.OTHER_HISTORY,
                     List.of(),
                     oldest,
-                    recovered.get().filter(kept -> kept.number() < after.number()));
+                    recovered.get().filter(kept -> leadsTo(kept, after)));
         }
         List<ReadEvents.Event> found = new ArrayList<>();
         int bytes = 0;
