@@ -33,7 +33,6 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,9 +66,8 @@ class WalletsExampleIT {
         classes = folder.resolve("classes");
     }
 
-    @BeforeEach
-    void compile() throws IOException {
-        try (Stream<Path> files = Files.walk(EXAMPLE.resolve("src"))) {
+    private void compile(Path sources) throws IOException {
+        try (Stream<Path> files = Files.walk(sources)) {
             String[] arguments = Stream.concat(
                             Stream.of(
                                     "-proc:none",
@@ -150,6 +148,7 @@ class WalletsExampleIT {
 
     @Test
     void theExampleAnswersAsItsPageSays() throws IOException, InterruptedException {
+        compile(EXAMPLE.resolve("src"));
         Process application = startApplication();
         String page = Files.readString(EXAMPLE.resolve("README.md")).replace('"', '\'');
 
@@ -169,8 +168,27 @@ class WalletsExampleIT {
     }
 
     @Test
+    void theInitialLoadOfTheGuideCompiles() throws IOException {
+        String snippet = Splitter.onPattern("```(java)?")
+                .splitToStream(Files.readString(EXAMPLE.resolve("../../how-to/use-spring-boot.md")))
+                .filter(block -> block.contains(".withInitialLoad("))
+                .findFirst()
+                .orElseThrow();
+        compile(Files.writeString(folder.resolve("Guide.java"), """
+                import java.util.List;
+                import java.util.function.Consumer;
+                import org.kingcobra.bft.*;
+                import org.kingcobra.spring.SqlProjection;
+                import org.springframework.context.annotation.Bean;
+                import org.springframework.jdbc.core.JdbcTemplate;
+                class Guide { %s }
+                """.formatted(snippet)));
+    }
+
+    @Test
     @Tag("nightly")
     void eachEventHasExactlyOneRowInPostgresqlAfterKillsUnderLoad() throws Exception {
+        compile(EXAMPLE.resolve("src"));
         String url = "jdbc:postgresql://127.0.0.1:" + (port + 1) + "/postgres?user=wallets";
         JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(url));
         await(startPostgresql(), () -> !sql.queryForList("select 1").isEmpty());
