@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 5c9bfd520e4b7a3742728fb2feaea499dc0c50eca5e53934be2a118fbf5ad279
+group: 98480f0efeb76c34d78e5c1abac3e44507e0db638c87e5cc36cdeedfdc6a93be
 replicas:
-  0: localhost:14501
+  0: localhost:23001
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: fa869f28d9ea88364ea8b480dd353b317a43aae3ce2306d36880d104de203e9d
-  authority: 2ec214fe05aff2185def47f858b68abf7f222e9ddd72c421754de1b741dcf0f3
+  nonce: 2ee2bb231d9678c84a962051a514ab307a43aae3ce2306d36880d104de203e9d
+  authority: 4ce0351fe556f705b0998d02af5fd447d8a483232515d72b4ff10f2d244c174d
   keys:
-    0: 21e2e767a4472d62d2c8dfe4ba58ca122762a55e1dfbed3e171573c041ce67e4
+    0: 57d6aff68d5cdc886b90d735b9e7f2d9861f275958242cc81402d44c033fb434
   parties: acme
   operators: acme
 rules:
