@@ -136,6 +136,9 @@ public final class ReplicaNode {
     private long retryMicros;
     private long nowMicros;
 
+    /** The wall clock minus the shell's. It is set only once, so that a clock that jumps or stands cannot hold up the scrubber. */
+    private long epochOffsetMicros;
+
     public ReplicaNode(ReplicaConfig config, ReplicaIo io, Boot boot) {
         this.config = config;
         this.io = io;
@@ -206,6 +209,9 @@ public final class ReplicaNode {
     /** A look at the wall clock, about once a period. It may come before {@link #start} (rule 12). */
     public void clockRead(TimeFreshness.Sample sample) {
         order.freshness().onSample(sample);
+        if (epochOffsetMicros == 0) {
+            epochOffsetMicros = Math.max(0, sample.epochMicros() - sample.atMicros());
+        }
     }
 
     /** A message from an authenticated peer. Returns the reason if it was refused. */
@@ -341,7 +347,7 @@ public final class ReplicaNode {
             run();
         } else {
             digestSomePages();
-            log.ifPresent(kept -> kept.pages().scrub(nowMicros));
+            log.ifPresent(kept -> kept.pages().scrub(atMicros + epochOffsetMicros));
             performTransfer(transfer.tick(nowMicros));
             handle(new Event.Tick());
         }
