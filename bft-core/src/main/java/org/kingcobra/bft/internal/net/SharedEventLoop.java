@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An event loop that two threads run in turns: a replica's thread between its own turns, and the loop's own thread while the
  * replica's stays away. So a long command, a slow disk or a stopped replica holds up the network for two standby periods at most.
+ * A replica with spare cores never polls, and leaves the loop to the own thread.
  * Netty takes the holder of the lock for the loop's thread. This class needs Netty 4.2.
  */
 final class SharedEventLoop extends SingleThreadIoEventLoop implements NetworkDriver {
@@ -153,7 +154,16 @@ final class SharedEventLoop extends SingleThreadIoEventLoop implements NetworkDr
         do {
             wasPolled = false;
             LockSupport.parkNanos(STANDBY_NANOS);
+            if (!wasPolled) {
+                awaitEndOfPoll();
+            }
         } while (wasPolled && !isShuttingDown());
+    }
+
+    /** An idle replica waits within its poll, where it serves the sockets. It needs no standby until that ends. */
+    private void awaitEndOfPoll() {
+        lock.lock();
+        lock.unlock();
     }
 
     /** Says how long the selector may block. */

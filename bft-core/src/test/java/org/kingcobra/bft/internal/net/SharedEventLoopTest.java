@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.net;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -65,6 +66,24 @@ class SharedEventLoopTest {
         }
         threadOfATask().join();
         assertEquals(IntStream.range(0, 1_000).boxed().toList(), order);
+    }
+
+    @Test
+    void theOwnThreadSleepsWithoutATimerDuringAPollAndTakesOverAfterIt() throws InterruptedException {
+        Thread own = threadOfATask().join();
+        AtomicBoolean isIdle = new AtomicBoolean(true);
+        Thread replica = new Thread(() -> {
+            boolean isOpen = true;
+            while (isOpen && isIdle.get()) {
+                isOpen = driver.poll(FOREVER_NANOS, isIdle::get);
+            }
+        });
+        replica.start();
+        await().atMost(30, TimeUnit.SECONDS).until(() -> own.getState() == Thread.State.WAITING);
+        isIdle.set(false);
+        driver.wake();
+        replica.join();
+        assertEquals(own, threadOfATask().join());
     }
 
     /** A lost wake-up costs a second, so the rounds would not end in time. */
