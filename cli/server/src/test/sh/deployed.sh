@@ -52,6 +52,7 @@ test_unit() {
     tar -xzf "$archive" -C root/opt
     cp "$deploy/kingcobra@.service" root/etc/systemd/system
     echo JAVA_HOME=/opt/java >root/etc/kingcobra/environment
+    echo "KINGCOBRA_VERIFIER_THREADS=${KINGCOBRA_VERIFIER_THREADS:-}" >>root/etc/kingcobra/environment
     cat >root/etc/systemd/system/check.service <<'END'
 [Unit]
 Wants=systemd-journald.service
@@ -117,7 +118,7 @@ buildah build "${offline[@]}" -f base -t localhost/base .
 buildah build "${offline[@]}" "${@:2}" --from localhost/base -f "$1" -t localhost/kingcobra context
 buildah from "${offline[@]}" --name replica localhost/kingcobra
 entry=$(buildah inspect --format '{{index .OCIv1.Config.Entrypoint 0}}' replica)
-buildah run "${@:2}" --workingdir /tmp replica /bin/bash -euxc '
+buildah run "${@:2}" --env "KINGCOBRA_VERIFIER_THREADS=${KINGCOBRA_VERIFIER_THREADS:-}" --workingdir /tmp replica /bin/bash -euxc '
     [ "$(id -u)" = 10001 ]
     kingcobra init --dir group --replicas 1 --hosts 127.0.0.1
     "$0" replica --id 0 &

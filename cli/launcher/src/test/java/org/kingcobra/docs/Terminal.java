@@ -30,7 +30,7 @@ final class Terminal implements AutoCloseable {
     private final Writer keyboard;
     private Path folder;
 
-    /** Starts in the folder, with exactly these variables. It keeps its own files in the scratch folder. */
+    /** Starts in the folder, with only these variables and the build's choice of verifier threads. It keeps its own files in the scratch folder. */
     Terminal(Path folder, Map<String, String> environment, Path scratch) throws IOException {
         this.folder = folder;
         this.scratch = scratch;
@@ -38,7 +38,7 @@ final class Terminal implements AutoCloseable {
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        builder.environment().clear();
+        builder.environment().keySet().removeIf(name -> !name.equals("KINGCOBRA_VERIFIER_THREADS"));
         builder.environment().putAll(environment);
         bash = builder.start();
         keyboard = bash.outputWriter(UTF_8);

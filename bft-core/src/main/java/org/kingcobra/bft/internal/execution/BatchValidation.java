@@ -48,7 +48,12 @@ public final class BatchValidation implements Validation {
         boolean isValid = true;
         Set<Digest> digests = new LinkedHashSet<>();
         Set<ClientId> clocks = new LinkedHashSet<>();
-        for (int i = 0; i < batch.envelopes().size(); i++) {
+        int count = batch.envelopes().size();
+        for (int i = 0; i < count; i++) {
+            if (i % CheckedEnvelopes.ROUND_MAX == 0) {
+                envelopes.checkAhead(
+                        batch.envelopes().subList(i, count), batch.digests().subList(i, count));
+            }
             ByteString bytes = batch.envelopes().get(i);
             Optional<Envelope> envelope = envelopes.read(bytes, batch.digests().get(i));
             if (envelope.isEmpty() && envelopes.isForged(bytes, batch.digests().get(i))) {

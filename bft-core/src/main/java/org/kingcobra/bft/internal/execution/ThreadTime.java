@@ -56,6 +56,13 @@ public final class ThreadTime {
         }
     }
 
+    /** Charges a key or an account for work that other threads have done for this replica. */
+    public void add(ClientId key, long nanos) {
+        if (hasParties) {
+            recentNanos.merge(key, nanos, Long::sum);
+        }
+    }
+
     /** The time of each party since the first call. The shell calls this regularly, between two pieces of work. */
     public Map<String, Duration> totals(BatchExecutor state) {
         hasParties = !state.configuration().parties().isEmpty();

@@ -79,6 +79,11 @@ public final class Admitting {
         return dropsOvertaken() ? Admission.ANSWERED : admit(envelope, digest).asOvertaken();
     }
 
+    /** Whether {@link #onRequest} is certain to validate this envelope. */
+    boolean isNew(Digest digest) {
+        return !overtaken.contains(digest) && pool.find(digest).isEmpty();
+    }
+
     private Admission admit(ByteString envelope, Digest digest) {
         if (pool.find(digest).isPresent()) {
             long lateMicros = pool.arrivedMicros(digest) + timeout.undoubledMicros() / 2;

@@ -19,6 +19,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /**
@@ -266,6 +267,11 @@ public final class OrderingReplica {
             detector.onPrompt();
         }
         return admitting.onRequest(envelope);
+    }
+
+    /** Whether {@link #submit} would now be certain to validate the envelope with this digest. It changes nothing. */
+    public boolean wouldValidate(Digest envelope) {
+        return !catchUp.isFarBehind() && admitting.isNew(envelope);
     }
 
     /** The reason why the message of the last {@link Event.Received} was refused; empty if it was used. */

@@ -97,6 +97,10 @@ final class KeptAnswers {
         return kept;
     }
 
+    boolean has(Digest envelope) {
+        return byEnvelope.containsKey(envelope);
+    }
+
     private void forget(Digest envelope) {
         Entry entry = requireNonNull(byEnvelope.remove(envelope));
         byInstance.remove(entry.kept().client(), envelope);

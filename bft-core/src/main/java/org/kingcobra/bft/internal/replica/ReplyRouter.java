@@ -96,6 +96,11 @@ public final class ReplyRouter {
         return false;
     }
 
+    /** Whether {@link #onRequest} would answer the envelope with this digest, without admission. */
+    public boolean hasAnswer(Digest envelope) {
+        return answers.has(envelope);
+    }
+
     private void correct(Routing routing) {
         if (routing.leader() != current.leader() && current.leader() != Routing.UNKNOWN) {
             out.hint(routing.client(), current);

@@ -155,7 +155,7 @@ public final class Inbox {
         }
     }
 
-    private static boolean isOfClients(int queue) {
+    static boolean isOfClients(int queue) {
         return queue < 0 && queue != OWN;
     }
 

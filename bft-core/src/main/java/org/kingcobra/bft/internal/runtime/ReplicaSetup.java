@@ -21,6 +21,8 @@ import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 /**
  * The settings and resources of one replica, which outlast its restarts. Both kinds of group derive them here, from the group's
  * rules and the {@link EngineSettings}.
+ *
+ * @param verifierThreads the size of the JVM's {@link VerifierPool}. With 0, the replica's thread verifies, and serves the sockets
  */
 public record ReplicaSetup(
         GroupRecord group,
@@ -28,7 +30,8 @@ public record ReplicaSetup(
         OrderSettings order,
         HeapShares heap,
         ReplicaDisk disk,
-        SignatureCheck signatures) {
+        SignatureCheck signatures,
+        int verifierThreads) {
     /** A checkpoint digests every page that changed, which under random writes is the whole state. */
     private static final int CHECKPOINT_INTERVAL_MAX = 256;
 
@@ -48,7 +51,8 @@ public record ReplicaSetup(
                 orderSettings(group.rules(), settings),
                 heap,
                 new ReplicaDisk(folder, settings.formatVersion()),
-                signatures);
+                signatures,
+                VerifierPool.configuredThreads());
     }
 
     /** The setup of a replica that shares its JVM with the rest of its group. */
@@ -151,6 +155,6 @@ public record ReplicaSetup(
     }
 
     ReplicaSetup withMounts(List<Mount> newMounts) {
-        return new ReplicaSetup(group, newMounts, order, heap, disk, signatures);
+        return new ReplicaSetup(group, newMounts, order, heap, disk, signatures, verifierThreads);
     }
 }

@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.envelope.CheckedEnvelopes;
@@ -84,6 +88,31 @@ class BatchValidationTest {
 
     private Verdict judge(long sequence, ByteString... envelopes) {
         return validation.judge(Batch.of(List.of(envelopes)), sequence);
+    }
+
+    /** These threads run none of the checks, some, or all. They ignore a forgery, which is the worst that a race can do. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, Integer.MAX_VALUE})
+    void noVerdictDependsOnParallelChecksAndAForgeryWastesOneRoundAtMost(int checksRun) {
+        List<ByteString> valid = IntStream.range(2, 140)
+                .mapToObj(number -> envelope(ALICE, number, 1))
+                .toList();
+        for (ByteString odd : List.of(envelope(ALICE, 1, 1), forged(), valid.get(0), ByteString.EMPTY)) {
+            List<ByteString> envelopes = new ArrayList<>(valid);
+            envelopes.add(64, odd);
+            List<Integer> rounds = new ArrayList<>();
+            CheckedEnvelopes cache = new CheckedEnvelopes(CHECK);
+            cache.checkAheadOn(checks -> {
+                rounds.add(checks.size());
+                checks.stream().limit(checksRun).forEach(BooleanSupplier::getAsBoolean);
+                return new long[checks.size()];
+            });
+            Batch batch = Batch.of(envelopes);
+            assertEquals(validation.judge(batch, 1), new BatchValidation(cache, () -> executor).judge(batch, 1));
+            assertEquals(
+                    odd.equals(forged()) ? List.of(64, 64) : List.of(64, odd.equals(valid.get(0)) ? 63 : 64, 11),
+                    rounds);
+        }
     }
 
     @Test
