@@ -161,6 +161,7 @@ final class SharedEventLoop extends SingleThreadIoEventLoop implements NetworkDr
     }
 
     /** An idle replica waits within its poll, where it serves the sockets. It needs no standby until that ends. */
+    @SuppressWarnings("LockNotBeforeTry") // Nothing runs under the lock.
     private void awaitEndOfPoll() {
         lock.lock();
         lock.unlock();

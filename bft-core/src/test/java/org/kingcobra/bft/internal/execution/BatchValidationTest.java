@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -104,7 +103,9 @@ class BatchValidationTest {
             CheckedEnvelopes cache = new CheckedEnvelopes(CHECK);
             cache.checkAheadOn(checks -> {
                 rounds.add(checks.size());
-                checks.stream().limit(checksRun).forEach(BooleanSupplier::getAsBoolean);
+                checks.stream().limit(checksRun).forEach(check -> {
+                    var unused = check.getAsBoolean();
+                });
                 return new long[checks.size()];
             });
             Batch batch = Batch.of(envelopes);

@@ -51,15 +51,17 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class VerifierPoolTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final List<String> NAMES = List.of("acme", "bolt", "crane", "delta");
-    private static final SortedMap<ClientId, String> PARTIES = new TreeMap<>(Maps.uniqueIndex(NAMES, name -> ServiceHarness.identity(name).id()));
+    private static final SortedMap<ClientId, String> PARTIES = new TreeMap<>(
+            Maps.uniqueIndex(NAMES, name -> ServiceHarness.identity(name).id()));
     private static final ClientId DELTA = ServiceHarness.identity("delta").id();
     private static final Genesis GENESIS = new Genesis(
                     Identities.nonce(),
                     IntStream.range(0, 4)
                             .mapToObj(id -> ContractGroup.replica(id).id())
                             .toList(),
-                    List.copyOf(PARTIES.keySet()), 3).withCharter(new Charter(PARTIES, NAMES, ImmutableSortedMap.of(),
-                    Optional.empty()));
+                    List.copyOf(PARTIES.keySet()),
+                    3)
+            .withCharter(new Charter(PARTIES, NAMES, ImmutableSortedMap.of(), Optional.empty()));
 
     private static final class Connected implements Inbox.Sender {
         private volatile boolean isBanned;
@@ -135,7 +137,7 @@ class VerifierPoolTest {
     @ValueSource(strings = {"on", "-1", "65"})
     void aWrongSettingIsRefused(String setting) {
         assertTrue(assertThrows(GroupStartException.class, () -> VerifierPool.threadsFor(setting, 8))
-                .getMessage()
+                .toString()
                 .contains(VerifierPool.VARIABLE));
     }
 
