@@ -89,14 +89,14 @@ class LargeReadsIT {
     }
 
     @Test
-    void aRepeatedRequestGetsOnlyTheDigest() throws IOException {
+    void aRepeatedRequestIsDeclined() throws IOException {
         try (Intruder reader = reader()) {
             ask(reader, 1, "repeated");
             LinkReadReply first = answer(reader);
             ask(reader, 1, "repeated");
             LinkReadReply second = answer(reader);
             assertTrue(first.hasResult() && !second.hasResult());
-            assertEquals(first.getDigest(), second.getDigest());
+            assertTrue(second.getDeclined());
             assertEquals(1, runs.count("repeated"));
         }
     }

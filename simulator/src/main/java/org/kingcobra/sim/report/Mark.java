@@ -48,6 +48,8 @@ public enum Mark {
     CALL_INDETERMINATE,
     /** A client accepted the answer to a fast read, which is a query that bypasses consensus. */
     READ_FAST,
+    /** The first f+1 results of a fast read differed or were late, so the client sent the query to a further replica. */
+    READ_ASKED_ALL,
     /** A fast read failed, so the query went through consensus instead. */
     READ_IN_ORDER,
     /** A correct replica restarted with all its votes still on disk. */

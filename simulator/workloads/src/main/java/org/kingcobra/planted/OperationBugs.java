@@ -92,6 +92,13 @@ final class OperationBugs {
                         "a fast read waits for the (f+1)-th smallest mark, not for the Q-th",
                         new Edit(INTERNAL + "client.FastRead", "marks[size.quorum() - 1]", "marks[size.f()]")),
                 bug(
+                        "read-trusts-its-runners",
+                        "a fast read ignores how far the replicas have voted that send a mark without a result",
+                        new Edit(
+                                INTERNAL + "client.FastRead",
+                                "report.firstAccepted = report.mark.accepted();",
+                                "report.firstAccepted = report.result == null ? 0 : report.mark.accepted();")),
+                bug(
                         "amnesiac-answers-reads",
                         "a replica that has lost its votes reports marks before it has rejoined",
                         new Edit(

@@ -34,8 +34,9 @@ public sealed interface ClientEffect<C> {
     /** f+1 replicas answered BUSY to one envelope, so the client now sends less. */
     record Overloaded<C>(String reasons) implements ClientEffect<C> {}
 
-    /** An unordered read goes to one replica, which answers once it has executed {@code minimum}. */
-    record SendRead<C>(int replica, long number, long minimum, RequestedOperation query) implements ClientEffect<C> {}
+    /** An unordered read goes to one replica, which answers once it has executed {@code minimum}. Without a query, it reports only its mark. */
+    record SendRead<C>(int replica, long number, long minimum, Optional<RequestedOperation> query)
+            implements ClientEffect<C> {}
 
     /** An unordered read has its result. An ordered one ends as any operation does. */
     record ReadDone<C>(C caller, Reply reply) implements ClientEffect<C> {}

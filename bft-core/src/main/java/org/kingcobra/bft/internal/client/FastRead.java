@@ -2,14 +2,13 @@ package org.kingcobra.bft.internal.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -26,20 +25,53 @@ public final class FastRead {
         WAIT,
         /** Some replicas lag. They must answer again once they have executed {@link #minimum()}. */
         ASK_AGAIN,
+        /** The results disagree, so the other replicas must run the query too. */
+        ASK_ALL,
         /** The answers come from different states and disagree, so the read must be ordered. */
         FALL_BACK,
         /** There is a {@link #result()}. */
         DONE
     }
 
+    /** Equal results share one instance. So they take their memory once, and their bytes are compared once. */
+    private static final class Result {
+        final ByteString bytes;
+
+        Result(ByteString bytes) {
+            this.bytes = bytes;
+        }
+    }
+
+    /** The latest answer of a replica, under any membership. */
+    private static final class Report {
+        final int replica;
+        ReadMark mark;
+
+        @Nullable
+        Result result;
+
+        boolean isCounted;
+
+        /** The mark in its first counted answer. With later marks, new commands could raise the minimum for ever. */
+        long firstAccepted;
+
+        Report(int replica, ReadMark mark) {
+            this.replica = replica;
+            this.mark = mark;
+        }
+    }
+
     private final GroupSize size;
     private final List<Integer> voters;
+    private final List<Report> reports;
+
+    /** The first marks of the counted replicas, in ascending order. */
+    private final long[] marks;
+
+    private int counted;
     private long membership;
     private long minimum;
-    /** The latest answer of each replica, under any membership. */
-    private final TreeMap<Integer, ReadResponse> newest = new TreeMap<>();
-    /** The mark in each replica's first answer. With later marks, new commands could raise the minimum for ever. */
-    private final TreeMap<Integer, Long> accepted = new TreeMap<>();
+    private @Nullable Result agreed;
 
     /**
      * Only answers of these voters may be added, and only those under their configuration.
@@ -50,66 +82,95 @@ public final class FastRead {
         this.voters = voters;
         this.size = new GroupSize(voters.size());
         this.membership = membership;
+        this.reports = new ArrayList<>(voters.size());
+        this.marks = new long[voters.size()];
     }
 
     /** Adds an answer that came signed, or over an authenticated link. Only the latest answer of a replica counts. */
     public void add(int replica, ReadResponse answer) {
         checkArgument(voters.contains(replica), "expected one of the voters %s, got %s", voters, replica);
-        if (answer.isSound() && !addsNothing(replica, answer)) {
-            newest.put(replica, withSharedBytes(answer));
-            if (answer.mark().membership() > membership) {
-                followMemberships();
-            }
-            count(replica, answer);
+        Report report = reportOf(replica);
+        if (report == null) {
+            report = new Report(replica, answer.mark());
+            reports.add(report);
+        } else if (answer.result().isEmpty() && answer.mark().membership() == report.mark.membership()) {
+            return; // A replica declines a repeated request. That must not replace its result.
         }
+        report.mark = answer.mark();
+        report.result = answer.result().isPresent() ? intern(answer.result().get()) : null;
+        if (report.mark.membership() > membership) {
+            followMemberships();
+        }
+        count(report);
+        agreed = hasQuorum() ? findAgreed() : null;
     }
 
-    /** A replica answers a repeated request without the bytes. That must not replace the answer that had them. */
-    private boolean addsNothing(int replica, ReadResponse answer) {
-        ReadResponse earlier = newest.get(replica);
-        return earlier != null
-                && earlier.hasRun()
-                && answer.result().isEmpty()
-                && answer.mark().membership() == earlier.mark().membership()
-                && (!answer.hasRun()
-                        || answer.mark().executed() == earlier.mark().executed());
-    }
-
-    /** Equal results take their memory once, and their digests then compare by identity. */
-    private ReadResponse withSharedBytes(ReadResponse answer) {
-        for (ReadResponse other : newest.values()) {
-            if (other.result().isPresent() && other.digest().equals(answer.digest())) {
-                return new ReadResponse(answer.mark(), other.digest(), other.result());
+    private @Nullable Report reportOf(int replica) {
+        for (Report report : reports) {
+            if (report.replica == replica) {
+                return report;
             }
         }
-        return answer;
+        return null;
+    }
+
+    /** Buffers compare many bytes at a time, which byte strings do not. */
+    private Result intern(ByteString bytes) {
+        for (Report other : reports) {
+            if (other.result != null
+                    && other.result.bytes.asReadOnlyByteBuffer().equals(bytes.asReadOnlyByteBuffer())) {
+                return other.result;
+            }
+        }
+        return new Result(bytes);
     }
 
     /** Moves to the newest membership that f+1 replicas have reached. One of them is correct. */
     private void followMemberships() {
-        long reached = newest.values().stream()
-                .map(answer -> answer.mark().membership())
+        long reached = reports.stream()
+                .map(report -> report.mark.membership())
                 .sorted(Comparator.reverseOrder())
                 .skip(size.f())
                 .findFirst()
                 .orElse(membership);
         if (reached > membership) {
             membership = reached;
-            accepted.clear();
+            counted = 0;
             minimum = 0;
-            newest.forEach(this::count);
+            for (Report report : reports) {
+                report.isCounted = false;
+                count(report);
+            }
         }
     }
 
-    private void count(int replica, ReadResponse answer) {
-        if (answer.mark().membership() == membership) {
-            accepted.putIfAbsent(replica, answer.mark().accepted());
-            if (hasQuorum()) {
-                long[] marks = Longs.toArray(accepted.values());
-                Arrays.sort(marks);
-                minimum = marks[size.quorum() - 1];
+    private void count(Report report) {
+        if (report.isCounted || report.mark.membership() != membership) {
+            return;
+        }
+        report.isCounted = true;
+        report.firstAccepted = report.mark.accepted();
+        int at = counted++;
+        for (; at > 0 && marks[at - 1] > report.firstAccepted; at--) {
+            marks[at] = marks[at - 1];
+        }
+        marks[at] = report.firstAccepted;
+        if (hasQuorum()) {
+            minimum = marks[size.quorum() - 1];
+        }
+    }
+
+    private @Nullable Result findAgreed() {
+        for (Report report : reports) {
+            int votes = 0;
+            for (Report other : reports) {
+                votes += other.result == report.result && isRecent(other) ? 1 : 0;
+            }
+            if (votes >= size.oneCorrect()) {
+                return report.result;
             }
         }
+        return null;
     }
 
     /** The membership whose answers count. */
@@ -117,31 +178,30 @@ public final class FastRead {
         return membership;
     }
 
-    private boolean isRecent(ReadResponse answer) {
-        return answer.hasRun()
-                && answer.mark().membership() == membership
-                && answer.mark().executed() >= minimum;
+    private boolean isRecent(Report report) {
+        return report.result != null && report.mark.membership() == membership && report.mark.executed() >= minimum;
     }
 
-    /** The replicas that have not answered from a state at {@link #minimum()} or later. The client asks them again. */
-    public List<Integer> behind() {
-        List<Integer> behind = new ArrayList<>();
-        for (int replica : voters) {
-            ReadResponse answer = newest.get(replica);
-            if (answer == null || !isRecent(answer)) {
-                behind.add(replica);
-            }
-        }
-        return behind;
+    /** Whether the replica has sent a result from a state at {@link #minimum()} or later. */
+    boolean hasRecentResult(int replica) {
+        Report report = reportOf(replica);
+        return report != null && isRecent(report);
     }
 
-    /** Whether the replica has answered, and will do so again from a state at {@link #minimum()} or later, unasked. */
+    /** Whether the replica is among those that agree on the {@link #result()}. */
+    boolean supportsResult(int replica) {
+        Report report = reportOf(replica);
+        return report != null && isRecent(report) && report.result == agreed;
+    }
+
+    /** Whether the replica has answered, and will do so again from a state at {@link #minimum()} or later if it has the query. */
     boolean willAnswerAgain(int replica) {
-        return accepted.getOrDefault(replica, -1L) >= minimum();
+        Report report = reportOf(replica);
+        return report != null && report.isCounted && report.firstAccepted >= minimum;
     }
 
     boolean hasQuorum() {
-        return accepted.size() >= size.quorum();
+        return counted >= size.quorum();
     }
 
     /** The sequence whose effects the result must show; 0 before a quorum has answered. */
@@ -149,63 +209,55 @@ public final class FastRead {
         return minimum;
     }
 
-    public Next next() {
-        if (result().isPresent()) {
+    /** @param asked the voters that have got the query. The others owe only their marks */
+    public Next next(List<Integer> asked) {
+        if (agreed != null) {
             return Next.DONE;
         }
-        if (accepted.size() < size.quorum()) {
+        if (!hasQuorum()) {
             return Next.WAIT;
         }
-        List<ReadResponse> counted = newest.values().stream()
-                .filter(answer -> answer.mark().membership() == membership)
-                .toList();
-        if (!counted.stream().allMatch(this::isRecent)) {
-            return Next.ASK_AGAIN;
+        int recent = 0;
+        for (Report report : reports) {
+            if (report.mark.membership() == membership && asked.contains(report.replica)) {
+                if (!isRecent(report)) {
+                    return Next.ASK_AGAIN;
+                }
+                recent++;
+            }
         }
-        return counted.size() < size.n() ? Next.WAIT : Next.FALL_BACK;
+        if (recent < asked.size()) {
+            return Next.WAIT;
+        }
+        return recent < size.n() ? Next.ASK_ALL : Next.FALL_BACK;
     }
 
     /** The replicas whose result differs from that of f+1 others that have executed the same batches. */
     List<Integer> outvoted() {
         List<Integer> outvoted = new ArrayList<>();
-        newest.forEach((replica, own) -> {
-            for (ReadResponse other : newest.values()) {
-                if (own.hasRun()
-                        && other.hasRun()
-                        && other.mark().executed() == own.mark().executed()
-                        && !other.digest().equals(own.digest())
+        for (Report own : reports) {
+            for (Report other : reports) {
+                if (own.result != null
+                        && other.result != null
+                        && other.result != own.result
+                        && other.mark.executed() == own.mark.executed()
                         && supporters(other) >= size.oneCorrect()) {
-                    outvoted.add(replica);
-                    return;
+                    outvoted.add(own.replica);
+                    break;
                 }
             }
-        });
+        }
         return outvoted;
     }
 
-    private long supporters(ReadResponse answer) {
-        return newest.values().stream()
-                .filter(other -> other.mark().executed() == answer.mark().executed()
-                        && other.digest().equals(answer.digest()))
+    private long supporters(Report report) {
+        return reports.stream()
+                .filter(other -> other.mark.executed() == report.mark.executed() && other.result == report.result)
                 .count();
     }
 
     /** The result on which f+1 sufficiently recent answers agree. */
     public Optional<ByteString> result() {
-        if (accepted.size() < size.quorum()) {
-            return Optional.empty();
-        }
-        for (ReadResponse answer : newest.values()) {
-            int votes = 0;
-            for (ReadResponse other : newest.values()) {
-                votes += isRecent(other) && other.digest().equals(answer.digest()) ? 1 : 0;
-            }
-            if (votes >= size.oneCorrect()
-                    && answer.mark().membership() == membership
-                    && answer.result().isPresent()) {
-                return answer.result();
-            }
-        }
-        return Optional.empty();
+        return agreed == null ? Optional.empty() : Optional.of(agreed.bytes);
     }
 }

@@ -16,6 +16,10 @@ import org.kingcobra.bft.model.ClientInstance;
 /**
  * A client's choice of the leader and of the f+1 replicas that answer, and of how long it waits for them (rule 23).
  * A wrong choice costs that wait and nothing else, because the client then asks all replicas.
+ *
+ * <p>It also chooses the f+1 <i>runners</i> of a query (rule 15). A query is so short that any tolerated lag would be a large part of it.
+ * So each delay that a runner causes becomes its <i>debt</i>, and the replicas with the least debt run the next query.
+ * A debt shrinks only with the duration of reads, or together with that of a correct replica. This bounds what a faulty runner can cost.
  */
 final class ReplicaChoice {
     /** A shorter wait would end at each hiccup of a disk or a scheduler. */
@@ -42,6 +46,9 @@ final class ReplicaChoice {
     /** A replica that is catching up gets no new envelope for this time. Repeats still go to it. */
     static final long SPARED_MICROS = 2_000_000;
 
+    /** A read reduces each debt by one part in this many of its duration. */
+    private static final int REPAYMENT_DIVISOR = 64;
+
     private final ClientInstance client;
     private final IntPredicate isLinked;
     private final long waitMaxMicros;
@@ -59,6 +66,10 @@ final class ReplicaChoice {
 
     private int leader = Routing.UNKNOWN;
     private int turn;
+    private int readTurn;
+
+    /** In the order of the voters: how long reads must take in total to repay each debt. */
+    private long[] repaymentMicros;
 
     /** How many envelopes go to all after the next miss, plus one. */
     private int envelopesPerTry = 1;
@@ -77,6 +88,8 @@ final class ReplicaChoice {
         this.isLinked = isLinked;
         this.waitMaxMicros = retryMicros / WAITS_PER_RETRY;
         this.turn = Math.floorMod(client.id(), configuration.size().n());
+        this.readTurn = turn;
+        this.repaymentMicros = new long[configuration.size().n()];
     }
 
     /** On a new configuration: forget what the replicas of the old one have reported and done. */
@@ -86,6 +99,7 @@ final class ReplicaChoice {
         hints.clear();
         passedOverUntilMicros.clear();
         lagMicros.clear();
+        repaymentMicros = new long[next.size().n()];
         sparedUntilMicros.clear();
     }
 
@@ -151,6 +165,59 @@ final class ReplicaChoice {
             repliers.set(candidates.get(turn));
         }
         return Routing.toLeader(client, leader, repliers);
+    }
+
+    /** The runners of the next query: the f+1 candidates with the least debt, and equal ones in turn. All voters if too few are linked. */
+    List<Integer> nextRunners(long nowMicros) {
+        List<Integer> voters = configuration.voters();
+        int needed = configuration.size().oneCorrect();
+        BitSet candidates = runnerCandidates(nowMicros);
+        if (candidates.cardinality() < needed) {
+            return voters;
+        }
+        List<Integer> runners = new ArrayList<>(needed);
+        int best = 0;
+        while (runners.size() < needed) {
+            best = -1;
+            for (int i = 0; i < voters.size(); i++) {
+                int at = (readTurn + i) % voters.size();
+                if (candidates.get(at) && (best < 0 || repaymentMicros[at] < repaymentMicros[best])) {
+                    best = at;
+                }
+            }
+            candidates.clear(best);
+            runners.add(voters.get(best));
+        }
+        readTurn = (readTurn + 1) % voters.size();
+        repay(repaymentMicros[
+                best]); // Otherwise all debts could grow for ever, and an absent replica would gain credit.
+        return runners;
+    }
+
+    /** Positions among the voters. Replicas are passed over only while that leaves f+1 correct ones, or a faulty one could not be avoided. */
+    private BitSet runnerCandidates(long nowMicros) {
+        List<Integer> voters = configuration.voters();
+        BitSet linked = new BitSet();
+        BitSet preferred = new BitSet();
+        for (int at = 0; at < voters.size(); at++) {
+            if (isLinked.test(voters.get(at))) {
+                linked.set(at);
+                preferred.set(at, !isPassedOver(voters.get(at), nowMicros));
+            }
+        }
+        return preferred.cardinality() > 2 * configuration.size().f() ? preferred : linked;
+    }
+
+    /** A read has waited this long for one of its runners. */
+    void onReadDelayed(int runner, long micros) {
+        repaymentMicros[configuration.voters().indexOf(runner)] += REPAYMENT_DIVISOR * micros;
+    }
+
+    /** Reduces all debts for a read of this duration. */
+    void repay(long micros) {
+        for (int at = 0; at < repaymentMicros.length; at++) {
+            repaymentMicros[at] = Math.max(0, repaymentMicros[at] - micros);
+        }
     }
 
     /** How long the named replicas may take: about two round trips, and more if those vary. */

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -24,6 +25,9 @@ import org.kingcobra.bft.model.Limits;
 
 /**
  * A client's unordered reads in flight. {@link FastRead} judges the answers. A read that fails is ordered instead.
+ *
+ * <p>At first only f+1 <i>runners</i> get the query, and the other replicas report their marks. If the results differ or one is late,
+ * all get the query. {@link ReplicaChoice} names the runners, and learns how long each has delayed the read.
  *
  * <p>A client cannot tell a slow query from a lost request. So it repeats the request, which a replica recognizes by its number.
  * It orders the read only after f+1 replicas have run or declined it. One of them is correct, and shows how long the query takes.
@@ -52,6 +56,17 @@ final class UnorderedReads<C> {
         /** The replicas that have run or declined it. */
         final BitSet finished = new BitSet();
 
+        final List<Integer> runners;
+
+        /** When the latest result of each runner came. */
+        final long[] resultMicros;
+
+        /** The replicas that have got the query: the runners, and later all voters. */
+        List<Integer> recipients;
+
+        /** From when the runners delay the read: it has a quorum of marks and a runner's recent result, or all are asked. */
+        long dueMicros = Long.MAX_VALUE;
+
         long sentMinimum;
         long intervalMicros = tryMicros;
         long resendMicros;
@@ -61,6 +76,18 @@ final class UnorderedReads<C> {
             this.departure = departure;
             this.number = number;
             this.asked = asked;
+            this.runners = choice.nextRunners(departure.sentMicros());
+            this.resultMicros = new long[runners.size()];
+            this.recipients = runners;
+        }
+
+        boolean asksAll() {
+            return recipients.size() == configuration.voters().size();
+        }
+
+        /** How long missing results may take from this moment: as long as the read has taken, and the grace time at least. */
+        long waitMicros(long fromMicros) {
+            return Math.max(fromMicros - departure.sentMicros(), tryMicros / GRACE_DIVISOR);
         }
 
         long wakeMicros() {
@@ -72,6 +99,7 @@ final class UnorderedReads<C> {
     private final long leastTryMicros;
     private long tryMicros;
     private final boolean needsSignatures;
+    private final ReplicaChoice choice;
     private final OperationQueue<C> ordered;
     private final Consumer<ClientEffect<C>> effects;
     private final TreeMap<Long, Open> open = new TreeMap<>();
@@ -92,12 +120,14 @@ final class UnorderedReads<C> {
     UnorderedReads(
             Configuration configuration,
             ClientCore.Settings settings,
+            ReplicaChoice choice,
             OperationQueue<C> ordered,
             Consumer<ClientEffect<C>> effects) {
         this.configuration = configuration;
         this.leastTryMicros = settings.readMicros();
         this.tryMicros = leastTryMicros;
         this.needsSignatures = settings.verifiesAll();
+        this.choice = choice;
         this.ordered = ordered;
         this.effects = effects;
         this.limit = new ConcurrencyLimit(settings.timeoutMicros());
@@ -138,7 +168,12 @@ final class UnorderedReads<C> {
         Open read = new Open(lastNumber, asked, limit.depart(open.size(), nowMicros));
         earliestMicros = open.isEmpty() ? Long.MAX_VALUE : earliestMicros;
         open.put(read.number, read);
-        tryAgain(read, nowMicros);
+        beginTry(read, nowMicros);
+        for (int replica : configuration.voters()) {
+            if (!read.runners.contains(replica)) {
+                effects.accept(new ClientEffect.SendRead<>(replica, read.number, 0, Optional.empty()));
+            }
+        }
     }
 
     /** The schema and the reason of a refusal are no state: releases may word them differently, so an ordered read is refused. */
@@ -160,7 +195,7 @@ final class UnorderedReads<C> {
         if (read == null) {
             return;
         }
-        if (!answer.isDeferred()) {
+        if (answer.isFinal()) {
             read.finished.set(replica);
         }
         if (read.fallbackMicros == Long.MAX_VALUE
@@ -184,19 +219,37 @@ final class UnorderedReads<C> {
                     ROUND_TRIPS_PER_TRY * elapsedMicros, leastTryMicros, STRETCH_MAX * leastTryMicros);
         }
         membership = Math.max(membership, read.answers.membership());
-        FastRead.Next next = read.answers.next();
+        timeRunners(read, replica, answer, nowMicros);
+        FastRead.Next next = read.answers.next(read.recipients);
         if (next == FastRead.Next.DONE || next == FastRead.Next.FALL_BACK) {
             lastReadMicros = elapsedMicros;
             limit.onAnswer(read.departure, 1, nowMicros);
-            finish(read);
+            finish(read, nowMicros);
+        } else if (next == FastRead.Next.ASK_ALL) {
+            askAll(read, nowMicros);
         } else if (next == FastRead.Next.ASK_AGAIN && read.answers.minimum() != read.sentMinimum) {
             // A replica with too many pending reads declines it. So an extra try follows after a round trip.
-            read.resendMicros =
-                    Math.min(read.resendMicros, nowMicros + Math.max(elapsedMicros, tryMicros / GRACE_DIVISOR));
+            read.resendMicros = Math.min(read.resendMicros, nowMicros + read.waitMicros(nowMicros));
             boolean isFirst = read.sentMinimum == 0; // Otherwise replicas may wait for a false, higher minimum.
             send(read, other -> isFirst && read.answers.willAnswerAgain(other));
-        } else if (next == FastRead.Next.WAIT && read.answers.hasQuorum()) {
+        } else if (next == FastRead.Next.WAIT && read.answers.hasQuorum() && read.asksAll()) {
             read.fallbackMicros = Math.min(read.fallbackMicros, nowMicros + tryMicros / GRACE_DIVISOR);
+        }
+    }
+
+    /** One runner is correct, so faulty ones cannot postpone the wait for their results. */
+    private void timeRunners(Open read, int replica, ReadResponse answer, long nowMicros) {
+        if (answer.result().isPresent() && read.runners.contains(replica)) {
+            read.resultMicros[read.runners.indexOf(replica)] = nowMicros;
+        }
+        if (read.dueMicros == Long.MAX_VALUE && read.answers.hasQuorum()) {
+            for (int runner : read.runners) {
+                if (read.answers.hasRecentResult(runner)) {
+                    read.dueMicros = nowMicros;
+                    read.resendMicros = Math.min(read.resendMicros, nowMicros + read.waitMicros(nowMicros));
+                    return;
+                }
+            }
         }
     }
 
@@ -216,16 +269,22 @@ final class UnorderedReads<C> {
                 expired.accept(read.asked.caller());
             } else if (nowMicros >= read.fallbackMicros) {
                 lastReadMicros = 0;
-                finish(read);
+                finish(read, nowMicros);
             } else if (nowMicros >= read.resendMicros) {
-                tryAgain(read, nowMicros);
+                askAll(read, nowMicros);
             }
         }
         earliestMicros =
                 open.values().stream().mapToLong(Open::wakeMicros).min().orElse(Long.MAX_VALUE);
     }
 
-    private void tryAgain(Open read, long nowMicros) {
+    private void askAll(Open read, long nowMicros) {
+        read.recipients = configuration.voters();
+        read.dueMicros = Math.min(read.dueMicros, nowMicros);
+        beginTry(read, nowMicros);
+    }
+
+    private void beginTry(Open read, long nowMicros) {
         read.resendMicros = nowMicros + read.intervalMicros;
         read.intervalMicros = Math.min(2 * read.intervalMicros, STRETCH_MAX * leastTryMicros);
         earliestMicros = Math.min(earliestMicros, read.wakeMicros());
@@ -234,18 +293,33 @@ final class UnorderedReads<C> {
 
     private void send(Open read, IntPredicate isSpared) {
         read.sentMinimum = read.answers.minimum();
-        for (int replica : read.answers.behind()) {
-            if (!isSpared.test(replica)) {
-                effects.accept(
-                        new ClientEffect.SendRead<>(replica, read.number, read.sentMinimum, read.asked.operation()));
+        for (int replica : read.recipients) {
+            if (!read.answers.hasRecentResult(replica) && !isSpared.test(replica)) {
+                effects.accept(new ClientEffect.SendRead<>(
+                        replica, read.number, read.sentMinimum, Optional.of(read.asked.operation())));
             }
         }
     }
 
-    private void finish(Open read) {
+    /** A runner delays a read until it sends the accepted result. A long stall counts as two waits, because it is not the runner's alone. */
+    private void chargeRunners(Open read, long nowMicros) {
+        choice.repay(Math.max(0, nowMicros - read.departure.sentMicros()));
+        for (int at = 0; at < read.runners.size(); at++) {
+            int runner = read.runners.get(at);
+            long untilMicros = read.answers.supportsResult(runner) ? read.resultMicros[at] : nowMicros;
+            if (untilMicros > read.dueMicros) {
+                choice.onReadDelayed(
+                        runner, Math.min(untilMicros - read.dueMicros, 2 * read.waitMicros(read.dueMicros)));
+            }
+        }
+    }
+
+    private void finish(Open read, long nowMicros) {
         open.remove(read.number);
+        chargeRunners(read, nowMicros);
         for (int replica : read.answers.outvoted()) {
             if (!isNeverOrdered(read.asked)) {
+                choice.passOver(replica, nowMicros);
                 effects.accept(new ClientEffect.Blame<>(new ReplicaFault(
                         ReplicaFault.Kind.FALSE_READ,
                         configuration.replicaKey(replica).orElseThrow(),

@@ -313,8 +313,10 @@ final class ClientSessions {
     }
 
     private void read(Session session, LinkRead read) throws InvalidProtocolBufferException {
-        RequestedOperation query = new RequestedOperation(
-                read.getService(), LinkCodec.atMost(read.getQuery(), Limits.UNORDERED_QUERY_BYTES_MAX));
+        Optional<RequestedOperation> query = read.hasQuery()
+                ? Optional.of(new RequestedOperation(
+                        read.getService(), LinkCodec.atMost(read.getQuery(), Limits.UNORDERED_QUERY_BYTES_MAX)))
+                : Optional.empty();
         replica.receive(new Input.Query(
                 queueOf(session.connection),
                 new PendingReads.ReadRequest(

@@ -45,7 +45,7 @@ import org.kingcobra.bft.model.Usage;
 
 /** The payloads of link.proto. A decoder throws {@link InvalidProtocolBufferException} for any bytes that are malformed. */
 public final class LinkCodec {
-    /** The largest result, with room for its status, mark and digest. */
+    /** The largest result, with room for its status and mark. */
     private static final int READ_REPLY_BYTES_MAX = Limits.RESULT_BYTES_MAX + (16 << 10);
 
     private LinkCodec() {}
@@ -72,9 +72,10 @@ public final class LinkCodec {
     static ByteString encode(Notice.ReadReply read) {
         LinkReadReply.Builder encoded = LinkReadReply.newBuilder()
                 .setNumber(read.number())
-                .setMark(encode(read.answer().mark()))
-                .setDigest(read.answer().digest().bytes());
-        read.answer().result().ifPresent(encoded::setResult);
+                .setMark(encode(read.answer().mark()));
+        if (read.answer().isFinal()) {
+            read.answer().result().ifPresentOrElse(encoded::setResult, () -> encoded.setDeclined(true));
+        }
         return encoded.build().toByteString();
     }
 
@@ -104,13 +105,10 @@ public final class LinkCodec {
     }
 
     static ByteString encode(ClientEffect.SendRead<?> read) {
-        return LinkRead.newBuilder()
-                .setNumber(read.number())
-                .setMinimum(read.minimum())
-                .setService(read.query().service())
-                .setQuery(read.query().payload())
-                .build()
-                .toByteString();
+        LinkRead.Builder encoded =
+                LinkRead.newBuilder().setNumber(read.number()).setMinimum(read.minimum());
+        read.query().ifPresent(query -> encoded.setService(query.service()).setQuery(query.payload()));
+        return encoded.build().toByteString();
     }
 
     static ByteString encode(ReplicaMonitor.ChainHead head) {
@@ -169,8 +167,8 @@ public final class LinkCodec {
                 read.getNumber(),
                 new ReadResponse(
                         mark(read.getMark()),
-                        new Digest(sized(read.getDigest(), Digest.BYTES)),
-                        read.hasResult() ? Optional.of(read.getResult()) : Optional.empty()));
+                        read.hasResult() ? Optional.of(read.getResult()) : Optional.empty(),
+                        read.hasResult() || read.getDeclined()));
     }
 
     public static Notice busy(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {

@@ -6,7 +6,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.model.Digest;
 
 /**
  * Remembers the most recently answered reads, so that a retransmitted request does not run its query again.
@@ -16,13 +15,13 @@ import org.kingcobra.bft.model.Digest;
  * array of {@value #CAPACITY} numbers.
  */
 final class AnsweredReads {
-    /** Each read takes about 300 bytes. */
+    /** Each read takes at most 300 bytes. */
     static final int CAPACITY = 4_096;
 
     private static final int READER_SLOTS = 256;
 
-    /** The digest of a result, and the state from which it came. */
-    record SentResult(ClientInstance reader, ReadMark mark, Digest digest) {}
+    /** The state from which a result came. */
+    record SentResult(ClientInstance reader, ReadMark mark) {}
 
     /** The highest number of the readers that share a slot. Sharing only causes needless searches. */
     private final long[] highest = new long[READER_SLOTS];

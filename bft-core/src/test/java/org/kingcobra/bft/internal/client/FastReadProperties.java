@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -18,12 +18,12 @@ import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.internal.client.FastRead.Next;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
 /** A register whose value after a sequence is that sequence. A result below an earlier decision is stale. */
 class FastReadProperties {
     private static final GroupSize FOUR = new GroupSize(4);
+    private static final List<Integer> ALL = List.of(0, 1, 2, 3);
 
     private static ReadResponse answer(long accepted, long executed) {
         return ReadResponse.of(new ReadMark(0, accepted, executed), value(executed));
@@ -35,11 +35,10 @@ class FastReadProperties {
 
     /** A client that only counts equal answers would read the stale value here. */
     private static Optional<ByteString> byMatchingAlone(GroupSize size, List<ReadResponse> answers) {
-        TreeMap<Digest, Integer> votes = new TreeMap<>();
-        answers.forEach(answer -> votes.merge(answer.digest(), 1, Integer::sum));
-        return answers.stream()
-                .filter(answer -> votes.getOrDefault(answer.digest(), 0) >= size.oneCorrect())
-                .flatMap(answer -> answer.result().stream())
+        List<ByteString> results =
+                answers.stream().flatMap(answer -> answer.result().stream()).toList();
+        return results.stream()
+                .filter(result -> Collections.frequency(results, result) >= size.oneCorrect())
                 .findFirst();
     }
 
@@ -53,11 +52,24 @@ class FastReadProperties {
         read.add(3, answers.get(0));
         read.add(2, answers.get(1));
         read.add(0, answers.get(2));
-        assertEquals(Next.ASK_AGAIN, read.next());
+        assertEquals(Next.ASK_AGAIN, read.next(ALL));
         assertEquals(7, read.minimum());
         read.add(3, answer(9, 7));
-        assertEquals(Next.DONE, read.next());
+        assertEquals(Next.DONE, read.next(ALL));
         assertEquals(Optional.of(value(7)), read.result());
+    }
+
+    @Example
+    void aMarkWithoutAResultExposesStaleRunners() {
+        List<Integer> runners = List.of(2, 3);
+        FastRead read = readOf(FOUR);
+        runners.forEach(runner -> read.add(runner, answer(6, 6)));
+        assertEquals(Next.WAIT, read.next(runners));
+        read.add(0, ReadResponse.markOnly(new ReadMark(0, 7, 6)));
+        assertEquals(Next.ASK_AGAIN, read.next(runners));
+        read.add(3, answer(7, 7));
+        read.add(2, ReadResponse.of(new ReadMark(0, 7, 7), value(6)));
+        assertEquals(Next.ASK_ALL, read.next(runners));
     }
 
     @Property(tries = 2000)
@@ -103,22 +115,21 @@ class FastReadProperties {
         List<Next> steps = new ArrayList<>();
         for (int replica = 0; replica < 4; replica++) {
             read.add(replica, answer(1, 1L + replica));
-            steps.add(read.next());
+            steps.add(read.next(ALL));
         }
         assertEquals(List.of(Next.WAIT, Next.WAIT, Next.WAIT, Next.FALL_BACK), steps);
     }
 
     @Example
-    void oneReplicaCountsOnceAndOtherMembershipsAndFalseDigestsNotAtAll() {
+    void oneReplicaCountsOnceAndOtherMembershipsNotAtAll() {
         FastRead read = readOf(FOUR);
         for (int i = 0; i < 5; i++) {
             read.add(1, answer(1, 1));
         }
         read.add(2, ReadResponse.of(new ReadMark(1, 1, 1), value(1)));
-        read.add(3, new ReadResponse(new ReadMark(0, 1, 1), Digest.ZERO, Optional.of(value(1))));
-        assertEquals(Next.WAIT, read.next());
-        read.add(2, new ReadResponse(new ReadMark(0, 1, 1), Digest.of(value(1)), Optional.empty()));
         read.add(3, answer(1, 1));
+        assertEquals(Next.WAIT, read.next(ALL));
+        read.add(2, ReadResponse.markOnly(new ReadMark(0, 1, 1)));
         assertTrue(read.result().isPresent());
     }
 

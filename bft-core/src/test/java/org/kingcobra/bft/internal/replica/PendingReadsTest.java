@@ -86,7 +86,7 @@ class PendingReadsTest {
         return new PendingReads.ReadRequest(
                 new PendingReads.ReadId(new ClientInstance(key, 0), number),
                 minimum,
-                new RequestedOperation(1, ByteString.EMPTY),
+                Optional.of(new RequestedOperation(1, ByteString.EMPTY)),
                 answer -> {
                     responses.add(answer);
                     answer.result().ifPresent(bytes -> answered.add(client));
@@ -125,18 +125,17 @@ class PendingReadsTest {
     }
 
     @Test
-    void theLargestResultIsSentOnceAndARepeatGetsItsDigest() {
+    void theLargestResultIsSentOnceAndARepeatIsDeclined() {
         resultBytes = Limits.RESULT_BYTES_MAX;
         ask(1, 7, 0);
         ask(1, 7, 0);
         execute(0);
         assertEquals(1, runs);
         assertEquals(List.of(1), answered);
-        assertEquals(responses.get(0).digest(), responses.get(1).digest());
-        assertEquals(0, responses.get(1).mark().executed(), "the state from which the result came");
+        assertEquals(ReadResponse.declined(new ReadMark(0, 1, 1)), responses.get(1));
         FastRead read = new FastRead(List.of(0), 0);
         responses.forEach(answer -> read.add(0, answer));
-        assertEquals(FastRead.Next.DONE, read.next());
+        assertEquals(FastRead.Next.DONE, read.next(List.of(0)));
 
         ask(1, 7, 1);
         assertEquals(2, runs, "the client needs a newer state");
@@ -197,11 +196,26 @@ class PendingReadsTest {
         ask(1, 0);
         accepted = 3;
         execute(0);
-        assertEquals(List.of(ReadResponse.deferred(new ReadMark(0, 2, 0))), responses);
+        assertEquals(List.of(ReadResponse.markOnly(new ReadMark(0, 2, 0))), responses);
         execute(0);
         assertEquals(List.of(1), answered);
         execute(0);
         assertEquals(1, runs);
+    }
+
+    @Test
+    void aRequestForTheMarkRunsNothingAndCancelsNoQuery() {
+        var forMark = new PendingReads.ReadRequest(request(1, 7, 0).id(), 0, Optional.empty(), responses::add);
+        accepted = 1;
+        reads.add(forMark, 0);
+        execute(0);
+        assertEquals(List.of(ReadResponse.markOnly(new ReadMark(0, 1, 0))), responses);
+        assertEquals(0, runs);
+
+        ask(1, 7, 2);
+        reads.add(forMark, 0);
+        execute(0);
+        assertEquals(List.of(1), answered);
     }
 
     @Test
@@ -270,7 +284,7 @@ class PendingReadsTest {
         return new PendingReads.ReadRequest(
                 new PendingReads.ReadId(new ClientInstance(key, 0), ++numbers),
                 0,
-                new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new Count(steps))),
+                Optional.of(new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new Count(steps)))),
                 answer -> answer.result().ifPresent(bytes -> answered.add(steps)));
     }
 }

@@ -249,7 +249,7 @@ class ReplicaNodeTest {
         RequestedOperation query = new RequestedOperation(Mount.FIRST_TAG, ByteString.EMPTY);
         var id = new PendingReads.ReadId(
                 new ClientInstance(Identities.wellKnown("reader").id(), 0), 1);
-        node.read(new PendingReads.ReadRequest(id, 0, query, answers::add), 0);
+        node.read(new PendingReads.ReadRequest(id, 0, Optional.of(query), answers::add), 0);
         return answers.stream().findFirst();
     }
 }

@@ -157,7 +157,7 @@ class GroupClientNoticesTest {
     void aReadIsOrderedIfReplicasDeclineItButNotIfTheyDeferIt(boolean declines) {
         var unused = client.submitRead(1, QUERY);
         ReadMark mark = new ReadMark(0, 6, 5);
-        ReadResponse answer = declines ? ReadResponse.declined(mark) : ReadResponse.deferred(mark);
+        ReadResponse answer = declines ? ReadResponse.declined(mark) : ReadResponse.markOnly(mark);
         IntStream.range(0, 4)
                 .forEach(replica -> client.notice(
                         replica, new Notice.ReadReply(group.reads.get(0).number(), answer)));

@@ -72,15 +72,15 @@ final class ExecutionFaults {
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
             ByteString falsified = ReadResults.encode(Reply.done("false result of " + query.toStringUtf8()));
             ByteString said = context.onceIn(4) ? honest.result().orElse(falsified) : falsified;
-            Digest digest = context.onceIn(4) ? honest.digest() : Digest.of(said);
+            boolean declines = context.onceIn(4);
             ReadMark stands = honest.mark();
             ReadMark mark = new ReadMark(
                     context.random.pick(List.of(stands.membership(), stands.membership(), 0L, Long.MAX_VALUE)),
                     context.random.pick(List.of(stands.accepted(), 0L, -1L, Long.MAX_VALUE)),
                     context.random.pick(
                             List.of(stands.executed(), stands.executed() + 1, Long.MIN_VALUE, Long.MAX_VALUE)));
-            return Optional.of(
-                    new ReadResponse(mark, digest, context.onceIn(4) ? Optional.empty() : Optional.of(said)));
+            ReadResponse withoutResult = declines ? ReadResponse.declined(mark) : ReadResponse.markOnly(mark);
+            return Optional.of(context.onceIn(4) ? withoutResult : ReadResponse.of(mark, said));
         }
 
         private ByteString newFalseResult(int client) {

@@ -318,16 +318,16 @@ final class TransferFaults {
             return new Message.Status(honest.membership(), FAR, true, FAR, FAR, FAR);
         }
 
-        /** Repeats the first response to this query, with its old mark or with a far higher executed sequence. */
+        /** Repeats the first response to this query or to a request for the mark, with its old mark or with a far higher executed sequence. */
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
-            if (honest.result().isEmpty() && !reads.containsKey(query)) {
+            if (!query.isEmpty() && honest.result().isEmpty() && !reads.containsKey(query)) {
                 return Optional.of(honest);
             }
             ReadResponse old = reads.computeIfAbsent(query, unused -> honest);
             long executed = context.onceIn(2) ? FAR : old.mark().executed();
             ReadMark mark = new ReadMark(honest.mark().membership(), old.mark().accepted(), executed);
-            return Optional.of(new ReadResponse(mark, old.digest(), old.result()));
+            return Optional.of(new ReadResponse(mark, old.result(), old.isFinal()));
         }
 
         @Override

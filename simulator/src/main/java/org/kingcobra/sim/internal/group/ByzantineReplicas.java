@@ -95,7 +95,7 @@ final class ByzantineReplicas {
             } else if (message instanceof SimMessage.Transfer transfer) {
                 faulty.send(to, transfer.message());
             } else if (message instanceof SimMessage.ReadAnswer answer && asked.containsKey(to)) {
-                ByteString query = asked.get(to).operation().payload();
+                ByteString query = asked.get(to).bytes();
                 faulty.answerRead(query, answer.answer())
                         .ifPresent(falsified -> group.network()
                                 .transmit(replicaId, to, new SimMessage.ReadAnswer(answer.number(), falsified)));

@@ -3,6 +3,7 @@ package org.kingcobra.sim.internal.group;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
@@ -55,15 +56,17 @@ final class Fingerprint {
         } else if (message instanceof SimMessage.Spent spent) {
             mix(-2).mix(spent.bytes()).mix(spent.notice().envelope().firstOperation());
         } else if (message instanceof SimMessage.Read read) {
-            mix(3).mix(read.number()).mix(read.minimum()).mix(read.operation().service());
-            mix(read.operation().payload());
+            mix(3).mix(read.number())
+                    .mix(read.minimum())
+                    .mix(read.operation().map(RequestedOperation::service).orElse(-1));
+            mix(read.bytes());
         } else if (message instanceof SimMessage.ReadAnswer response) {
             ReadMark mark = response.answer().mark();
             mix(4).mix(response.number())
                     .mix(mark.membership())
                     .mix(mark.accepted())
                     .mix(mark.executed());
-            mix(response.answer().digest());
+            mix(response.answer().isFinal() ? 1 : 0);
             response.answer().result().ifPresent(this::mix);
         }
     }

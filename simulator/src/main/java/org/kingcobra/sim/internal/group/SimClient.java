@@ -500,7 +500,9 @@ final class SimClient {
         } else if (effect instanceof ClientEffect.Resend<Caller> resend) {
             send(resend.replica(), resend.envelope());
         } else if (effect instanceof ClientEffect.SendRead<Caller> read) {
-            readAnswers.asked(read.number());
+            if (readAnswers.asked(read) > configuration().size().oneCorrect()) {
+                group.reach(Mark.READ_ASKED_ALL);
+            }
             group.send(node(), read.replica(), new SimMessage.Read(read.number(), read.minimum(), read.query()));
         } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
             readAnswers

@@ -34,12 +34,9 @@ final class SimFrames {
     /** The size of the frame's payload. */
     int encodedBytes(SimMessage message) {
         int bytes = encoded(message).size();
-        if (message instanceof SimMessage.ReadAnswer read) {
-            return bytes
-                    + READ_FIELDS_BYTES
-                    + read.answer().result().map(ByteString::size).orElse(0);
-        }
-        return message instanceof SimMessage.Read ? bytes + READ_FIELDS_BYTES : bytes;
+        return message instanceof SimMessage.Read || message instanceof SimMessage.ReadAnswer
+                ? bytes + READ_FIELDS_BYTES
+                : bytes;
     }
 
     private ByteString encoded(SimMessage message) {

@@ -109,11 +109,12 @@ public sealed interface SimMessage {
      *
      * @param number its number among the client's reads
      * @param minimum the sequence that the replica must have executed before it answers
+     * @param operation empty if the client wants only the mark
      */
-    record Read(long number, long minimum, RequestedOperation operation) implements SimMessage {
+    record Read(long number, long minimum, Optional<RequestedOperation> operation) implements SimMessage {
         @Override
         public ByteString bytes() {
-            return operation.payload();
+            return operation.map(RequestedOperation::payload).orElse(ByteString.EMPTY);
         }
 
         @Override
@@ -152,7 +153,7 @@ public sealed interface SimMessage {
     record ReadAnswer(long number, ReadResponse answer) implements SimMessage {
         @Override
         public ByteString bytes() {
-            return answer.digest().bytes();
+            return answer.result().orElse(ByteString.EMPTY);
         }
 
         @Override

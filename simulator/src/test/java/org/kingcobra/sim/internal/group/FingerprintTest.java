@@ -120,8 +120,8 @@ class FingerprintTest {
                 new SimMessage.Answer(reply),
                 new SimMessage.Answer(
                         reply.toBuilder().setLeaf(text("12345679")).build()),
-                new SimMessage.Read(1, 0, new RequestedOperation(1, text("a"))),
-                new SimMessage.Read(1, 0, new RequestedOperation(1, text("b"))),
+                new SimMessage.Read(1, 0, Optional.of(new RequestedOperation(1, text("a")))),
+                new SimMessage.Read(1, 0, Optional.of(new RequestedOperation(1, text("b")))),
                 new SimMessage.ReadAnswer(1, ReadResponse.of(new ReadMark(0, 0, 0), text("a"))),
                 new SimMessage.ReadAnswer(1, ReadResponse.of(new ReadMark(0, 0, 0), text("b")))));
     }

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -216,7 +217,7 @@ final class Siege {
         group.awaitRest();
         PartyMachine own = group.voterOf(attacker);
         PartyMachine victim = group.voterOf(group.random.pick(List.copyOf(clerks.keySet())));
-        RequestedOperation query = RequestDraws.named(new Commons.HoldingsOf(attacker));
+        Optional<RequestedOperation> query = Optional.of(RequestDraws.named(new Commons.HoldingsOf(attacker)));
         long next = group.oracle.reference().sequence() + 1;
         List<ReadResponse> answers = new ArrayList<>();
         int reads = 100;
