@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -139,6 +140,18 @@ class RecordCodecTest {
     @MethodSource("refusedTypes")
     void aTypeThatCannotBeDeterministicIsRefusedByName(Class<?> type, String expected) {
         assertRefused(expected, () -> RecordCodec.of(type));
+    }
+
+    record Counts(Map<String, Integer> byName) {}
+
+    /** Java sorts a surrogate pair before the last characters of the basic plane, and UTF-8 sorts it after them. */
+    @Test
+    void aMapHasOneEncodingWhetherItsKeysAscendOrNot() {
+        RecordCodec<Counts> codec = RecordCodec.of(Counts.class);
+        for (String key : List.of("b", "é", Character.toString(0x1F40D))) {
+            var map = new TreeMap<>(Map.of("", 0, "aa", 1, key, 2, Character.toString(0xFF21), 3));
+            assertEquals(codec.encode(new Counts(map.descendingMap()), 1), codec.encode(new Counts(map), 1), key);
+        }
     }
 
     @Test
