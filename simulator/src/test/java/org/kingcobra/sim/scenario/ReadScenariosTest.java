@@ -33,6 +33,7 @@ class ReadScenariosTest {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             SimReport report = run(FAULTY_AND_LAGGING.replace("STALE", behaviour), seed);
             assertTrue(report.marks().count(Mark.READ_FAST) >= 10, "fast reads of seed " + seed);
+            assertTrue(report.marks().count(Mark.READ_ASKED_ALL) > 0, "no runner has failed with seed " + seed);
             assertTrue(
                     report.behaviours().containsKey(Behaviour.valueOf(behaviour)),
                     "nobody has misbehaved with seed " + seed);
