@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -96,9 +97,18 @@ class TiledLedgerIT {
         damage(files.get(0));
         damage(files.get(1));
 
-        assertTrue(client.submit(new HopsAfter(50_000, 1)).join().isDone());
+        do { // Only the replicas that run the query notice their damage.
+            assertTrue(client.submit(new HopsAfter(50_000, 1)).join().isDone());
+            orderUntilAllExecute(group, client);
+        } while (!isRepaired(files.get(0), files.get(2)) || !isRepaired(files.get(1), files.get(2)));
+    }
 
-        orderUntilAllExecute(group, client);
+    private static boolean isRepaired(Path file, Path intact) throws IOException {
+        try {
+            return Files.mismatch(file, intact) < 0;
+        } catch (NoSuchFileException e) {
+            return false; // Its replica is still fetching it.
+        }
     }
 
     @Test

@@ -209,7 +209,7 @@ public final class FastRead {
         return minimum;
     }
 
-    /** @param asked the voters that have got the query. The others owe only their marks */
+    /** The next step, if these voters have got the query. The others owe only their marks. */
     public Next next(List<Integer> asked) {
         if (agreed != null) {
             return Next.DONE;
