@@ -189,8 +189,8 @@ final class ReplicaChoice {
             runners.add(voters.get(best));
         }
         readTurn = (readTurn + 1) % voters.size();
-        repay(repaymentMicros[
-                best]); // Otherwise all debts could grow for ever, and an absent replica would gain credit.
+        // Without this, all debts could grow for ever, and an absent replica would gain credit.
+        repay(repaymentMicros[best]);
         return runners;
     }
 
