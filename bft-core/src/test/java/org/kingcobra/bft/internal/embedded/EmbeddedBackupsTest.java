@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,11 +200,7 @@ class EmbeddedBackupsTest {
         Path cut = folder.resolve("cut");
         BackupFile.write(
                 cut, real.group(), real, new BackupFile.Contents(real.contents().snapshot(), List.of(), List.of()));
-        for (Path each : MoreFiles.listFiles(old.resolve("replica-0"))) {
-            if (String.valueOf(each.getFileName()).startsWith("snapshot")) {
-                Files.delete(each);
-            }
-        }
+        deleteSnapshots(old);
         StoredGroup.Restored longer = new StoredGroup(old).restore(release);
         assertEquals(Optional.empty(), longer.contents().snapshot());
 
@@ -213,6 +211,46 @@ class EmbeddedBackupsTest {
         assertEquals(
                 new StoredGroup(cut).sequence(),
                 both.contents().snapshot().orElseThrow().sequence());
+    }
+
+    @Test
+    void theBatchesOfOneBranchNeverRunOnTheCheckpointOfAnother() throws Exception {
+        Path first = folder.resolve("first");
+        Path second = folder.resolve("second");
+        appendAndStop(first, "before the fork", group -> group.crash(0));
+        try (Stream<Path> files = Files.walk(first)) {
+            for (Path each : files.toList()) {
+                Files.copy(each, second.resolve(first.relativize(each)));
+            }
+        }
+        appendAndStop(first, "before the checkpoint of a clean stop", group -> {});
+        appendAndStop(second, "before a different checkpoint", group -> {});
+        appendAndStop(second, "after it", group -> group.crash(0));
+        deleteSnapshots(second);
+        StoredGroup.Restored shorter = new StoredGroup(first).restoreCertified(List.of(Chronicle.MOUNT));
+        BackupFile.write(file, shorter.group(), shorter, shorter.contents());
+
+        StoredGroup.Restored both = new StoredGroup(List.of(file, second), Optional.empty(), Optional.empty())
+                .restore(List.of(Chronicle.MOUNT));
+
+        assertEquals(shorter.executor().chainHead(), both.executor().chainHead());
+        assertTrue(both.warnings().toString().contains("does not continue the checkpoint in " + file));
+    }
+
+    private static void appendAndStop(Path data, String line, Consumer<ReplicaGroup> beforeStop) {
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(data), Chronicle.MOUNT);
+                Client client = group.client(ALICE)) {
+            append(client, line);
+            beforeStop.accept(group);
+        }
+    }
+
+    private static void deleteSnapshots(Path data) throws IOException {
+        for (Path each : MoreFiles.listFiles(data.resolve("replica-0"))) {
+            if (String.valueOf(each.getFileName()).startsWith("snapshot")) {
+                Files.delete(each);
+            }
+        }
     }
 
     private static Mount answering(String answer) {
