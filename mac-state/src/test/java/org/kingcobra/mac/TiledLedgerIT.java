@@ -97,7 +97,9 @@ class TiledLedgerIT {
         damage(files.get(0));
         damage(files.get(1));
 
+        int reads = 0;
         do { // Only the replicas that run the query notice their damage.
+            assertTrue(++reads < 2_000, "a damaged file was not repaired");
             assertTrue(client.submit(new HopsAfter(50_000, 1)).join().isDone());
             orderUntilAllExecute(group, client);
         } while (!isRepaired(files.get(0), files.get(2)) || !isRepaired(files.get(1), files.get(2)));
