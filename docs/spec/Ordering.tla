@@ -142,7 +142,16 @@ FaultyLocks(r, s) ==
         \cup {c \in Certificates(r, s) : IsWritten(c.regency, s, c.value)}
         \cup {[regency |-> LastRegency + 1, value |-> v] : v \in {w \in Votable : IsDecided(s, w)}}
 
-Strongest(locks) == CHOOSE l \in locks : \A m \in locks : m.regency <= l.regency
+(* Every combination of them for the sequences up to s.                    *)
+RECURSIVE Claims(_, _)
+Claims(r, s) ==
+    IF s = 0 THEN {<<>>}
+    ELSE {[t \in 1..s |-> IF t = s THEN l ELSE c[t]] : c \in Claims(r, s - 1), l \in FaultyLocks(r, s)}
+
+Strongest(locks) ==
+    IF Flaw = "prefers the oldest lock" /\ locks # {NoLock}
+    THEN CHOOSE l \in locks \ {NoLock} : \A m \in locks \ {NoLock} : l.regency <= m.regency
+    ELSE CHOOSE l \in locks : \A m \in locks : m.regency <= l.regency
 
 (* SyncChoice: from what Q senders have shown.                             *)
 Chosen(e, locks) ==
@@ -168,9 +177,7 @@ Syncs(r) ==
             ELSE IF faulty = 0
             THEN {Chosen(Max(known), [s \in Sequences |-> Strongest(of(s))])}
             ELSE {Chosen(Max(known \cup {e}), [s \in Sequences |-> Strongest(of(s) \cup {claim[s]})]) :
-                    e \in Provable,
-                    claim \in {l \in [Sequences -> UNION {FaultyLocks(r, s) : s \in Sequences}] :
-                                \A s \in Sequences : l[s] \in FaultyLocks(r, s)}}
+                    e \in Provable, claim \in Claims(r, LastSequence)}
         : from \in SUBSET Correct}
 
 Start(i, r) ==

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.ObjectArrays;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,15 +54,37 @@ class SpecificationTest {
         assertTrue(run.output().contains("No error has been found"), run::output);
     }
 
+    @Test
+    @Tag("nightly")
+    void theRulesKeepAgreementWithAWindowOfTwoAndThreeRegencies() throws Exception {
+        Run run = simulate(HOLDS, Long.getLong("kingcobra.seed", 1));
+        assertEquals(NO_ERROR, run.status(), run::output);
+    }
+
+    @Test
+    @Tag("nightly")
+    void theSimulationFindsAWrongChoiceAmongTheLocksOfTwoRegencies() throws Exception {
+        Run run = simulate("Flaw = \"prefers the oldest lock\"", 1);
+        assertEquals(INVARIANT_VIOLATED, run.status(), run::output);
+    }
+
     private Run check(String flaw) throws IOException, InterruptedException {
-        for (String file : List.of("Ordering.tla", "Model.tla", "Model.cfg")) {
+        return runTlc("Model", flaw, "-workers", "auto");
+    }
+
+    private Run simulate(String flaw, long seed) throws IOException, InterruptedException {
+        return runTlc("Simulation", flaw, "-simulate", "num=1000", "-depth", "120", "-seed", seed);
+    }
+
+    private Run runTlc(String model, String flaw, Object... options) throws IOException, InterruptedException {
+        for (String file : List.of("Ordering.tla", model + ".tla", model + ".cfg")) {
             String text = Files.readString(SPECIFICATION.resolve(file));
             Files.writeString(folder.resolve(file), text.replace(HOLDS, flaw));
         }
         Path output = folder.resolve("output.txt");
         Process checker = ChildJvm.plain("-XX:+UseParallelGC")
                 .classPath(checkerPath())
-                .command("tlc2.TLC", "-workers", "auto", "-config", "Model.cfg", "Model.tla")
+                .command("tlc2.TLC", ObjectArrays.concat(options, model + ".tla"))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
