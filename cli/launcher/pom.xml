@@ -78,69 +78,6 @@
 
     <profiles>
         <profile>
-            <!-- The report covers the tests of all modules that reach the protocol: CONTRIBUTING.md -->
-            <id>coverage</id>
-            <!-- report-aggregate reads classes and execution data from direct dependencies only. -->
-            <dependencies>
-                <dependency>
-                    <groupId>org.kingcobra</groupId>
-                    <artifactId>bft-core</artifactId>
-                </dependency>
-                <dependency>
-                    <groupId>org.kingcobra</groupId>
-                    <artifactId>bft-http</artifactId>
-                </dependency>
-                <dependency>
-                    <groupId>org.kingcobra</groupId>
-                    <artifactId>brooks-iyengar</artifactId>
-                </dependency>
-                <dependency>
-                    <groupId>org.kingcobra</groupId>
-                    <artifactId>mac-state</artifactId>
-                </dependency>
-                <dependency>
-                    <groupId>org.kingcobra</groupId>
-                    <artifactId>arbiter-voting</artifactId>
-                </dependency>
-                <dependency>
-                    <groupId>org.kingcobra</groupId>
-                    <artifactId>simulator</artifactId>
-                </dependency>
-                <dependency>
-                    <groupId>org.kingcobra</groupId>
-                    <artifactId>cli-server</artifactId>
-                </dependency>
-                <dependency>
-                    <groupId>org.kingcobra</groupId>
-                    <artifactId>cli-tools</artifactId>
-                </dependency>
-            </dependencies>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.jacoco</groupId>
-                        <artifactId>jacoco-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>of-all-modules</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>report-aggregate</goal>
-                                </goals>
-                                <configuration>
-                                    <includes>
-                                        <include>org/kingcobra/bft/internal/order/*</include>
-                                        <include>org/kingcobra/bft/internal/message/*</include>
-                                        <include>org/kingcobra/bft/internal/transfer/*</include>
-                                    </includes>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
             <id>quick</id>
             <build>
                 <plugins>

@@ -1,0 +1,26 @@
+// Limits japicmp to what the last release marked as stable. Its own filters cannot read an annotation's value.
+import javassist.CtClass
+import javassist.bytecode.AnnotationsAttribute
+
+// A member or nested type without @API has the status of the type around it.
+String statusOf(element) {
+    if (element == null) {
+        return null
+    }
+    def info = element instanceof CtClass ? element.classFile2
+            : element.hasProperty('fieldInfo2') ? element.fieldInfo2 : element.methodInfo2
+    def api = info.getAttribute(AnnotationsAttribute.visibleTag)?.getAnnotation('org.apiguardian.api.API')
+    api ? api.getMemberValue('status').value : statusOf(element.declaringClass)
+}
+
+boolean mayChange(Optional old) {
+    old.isPresent() && statusOf(old.get()) != 'STABLE'
+}
+
+jApiClasses.retainAll { it.oldClass.isPresent() && !mayChange(it.oldClass) }
+jApiClasses.each { type ->
+    type.methods.removeAll { mayChange(it.oldMethod) }
+    type.constructors.removeAll { mayChange(it.oldConstructor) }
+    type.fields.removeAll { mayChange(it.oldFieldOptional) }
+}
+return jApiClasses
