@@ -145,13 +145,13 @@ public final class EquilibriumCommand implements Callable<Integer> {
     @Option(
             names = "--buyer-column",
             paramLabel = "NAME",
-            description = "a table's column with the names of the buyers (default: detected)")
+            description = "a table's column with the names of the buyers (default: buyer)")
     private Optional<String> buyerColumn = Optional.empty();
 
     @Option(
             names = "--budget-column",
             paramLabel = "NAME",
-            description = "a table's column with the buyers' budgets (default: detected)")
+            description = "a table's column with the buyers' budgets (default: budget)")
     private Optional<String> budgetColumn = Optional.empty();
 
     @Mixin

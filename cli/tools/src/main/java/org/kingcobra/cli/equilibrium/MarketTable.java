@@ -9,11 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.equilibrium.MarketFile.NamedMarket;
-import org.kingcobra.cli.table.MoneyText;
 import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
@@ -24,87 +22,55 @@ import org.kingcobra.mac.economy.price.FisherMarket;
  * Every number moves all prices, so a malformed row refuses the table.
  */
 final class MarketTable {
-    private static final String BUYERS = "buyer|agent|customer|name|id";
-    private static final String BUDGETS = "budget|money|income";
-    private static final String INDEXES = "|index|unnamed: 0|__index_level_0__";
-    private static final String SUPPLY = "supply|stock";
-
     private record Utility(int buyer, int good, BigDecimal perUnit) {}
 
     private final Table table;
-    private final Optional<Integer> buyerColumn;
+    private final int buyerColumn;
     private final int budgetColumn;
     private final Optional<Integer> goodColumn;
     private final Optional<Integer> supplyColumn;
     private final List<Integer> utilityColumns;
-    private final char mark;
+    private final List<Integer> used = new ArrayList<>();
 
     private final Map<String, Integer> buyers = new LinkedHashMap<>();
     private final Map<String, Integer> goods = new LinkedHashMap<>();
     private final Map<Integer, BigDecimal> budgets = new HashMap<>();
     private final Map<Integer, BigDecimal> supplies = new HashMap<>();
     private final List<Utility> utilities = new ArrayList<>();
-    private Optional<String> currency = Optional.empty();
 
     /** Finds the columns; the user may have named those of buyers and budgets. */
     MarketTable(Table table, Optional<String> buyerName, Optional<String> budgetName) throws UsageException {
         this.table = table;
-        buyerColumn = buyerName.isPresent()
-                ? Optional.of(table.column(buyerName.get()))
-                : named(BUYERS).or(() -> named(INDEXES));
-        budgetColumn = budgetName.isPresent()
-                ? table.column(budgetName.get())
-                : named(BUDGETS)
-                        .orElseThrow(() -> new UsageException(
-                                "the buyers' budgets were not found: give --budget-column NAME, one of "
-                                        + Table.listed(table.header())));
-        Optional<Integer> utility = named("utility|valuation|value");
-        goodColumn = named("good|item|product").filter(column -> utility.isPresent());
-        supplyColumn = named(SUPPLY);
-        if (goodColumn.isPresent() ? buyerColumn.isEmpty() : supplyColumn.isPresent()) {
+        buyerColumn = table.column("--buyer-column", buyerName.orElse("buyer"));
+        budgetColumn = table.column("--budget-column", budgetName.orElse("budget"));
+        goodColumn = table.find("good");
+        supplyColumn = table.find("supply");
+        Optional<Integer> utility = table.find("utility");
+        used.addAll(List.of(buyerColumn, budgetColumn));
+        goodColumn.ifPresent(used::add);
+        supplyColumn.ifPresent(used::add);
+        utilityColumns = table.namedOthers(used);
+        used.addAll(utilityColumns);
+        boolean isKnown = goodColumn.isPresent()
+                ? utility.isPresent() && utilityColumns.equals(List.of(utility.get()))
+                : utility.isEmpty() && supplyColumn.isEmpty();
+        if (!isKnown) {
             throw new UsageException(
-                    "the layout is unknown: expected the columns buyer, good, utility, budget and optionally "
-                            + "supply, or a column for each good and optionally a row supply; see --buyer-column");
+                    "the layout is unknown: expected the columns buyer, good, utility, budget and optionally supply,"
+                            + " or a column for each good; found " + Table.listed(table.header())
+                            + ": rename or remove the others");
         }
-        utilityColumns = goodColumn.isPresent()
-                ? List.of(utility.orElseThrow())
-                : IntStream.range(0, table.header().size())
-                        .filter(column -> column != budgetColumn && !buyerColumn.equals(Optional.of(column)))
-                        .filter(column -> !isNamed(column, INDEXES) && !table.isFiltered(column))
-                        .boxed()
-                        .toList();
-        mark = table.numbers(numberColumns()).decimalMark();
-    }
-
-    private Optional<Integer> named(String names) {
-        return IntStream.range(0, table.header().size())
-                .filter(column -> isNamed(column, names))
-                .boxed()
-                .findFirst();
-    }
-
-    private boolean isNamed(int column, String names) {
-        return table.header().get(column).replaceFirst("#\\d+$", "").matches("(?i)" + names);
-    }
-
-    private List<Integer> numberColumns() {
-        List<Integer> columns = new ArrayList<>(utilityColumns);
-        columns.add(budgetColumn);
-        supplyColumn.ifPresent(columns::add);
-        return columns;
     }
 
     /** How the table is read, in one line. */
     String description() {
-        return buyerColumn.map(column -> "buyers in " + name(column)).orElse("a buyer in each row")
+        return "buyers in " + name(buyerColumn)
                 + ", budgets in " + name(budgetColumn)
                 + goodColumn
                         .map(column -> ", goods in " + name(column) + ", utilities in ")
                         .orElse(", a good in each of ")
                 + table.names(utilityColumns)
-                + supplyColumn.map(column -> ", supplies in " + name(column)).orElse("")
-                + table.description()
-                + (mark == ',' ? ", decimal comma" : "");
+                + supplyColumn.map(column -> ", supplies in " + name(column)).orElse("");
     }
 
     private String name(int column) {
@@ -112,19 +78,10 @@ final class MarketTable {
     }
 
     NamedMarket read() throws UsageException {
-        List<Integer> needed = numberColumns();
-        buyerColumn.ifPresent(needed::add);
-        goodColumn.ifPresent(needed::add);
         if (goodColumn.isEmpty()) {
             utilityColumns.forEach(column -> index(goods, table.header().get(column)));
         }
-        table.forEach(needed, row -> {
-            try {
-                take(row);
-            } catch (IllegalArgumentException e) {
-                throw new UsageException(SafeText.line(table.name() + ":" + row.line() + ": " + e.getMessage()));
-            }
-        });
+        table.forEachOrRefuse(used, this::take);
         try {
             checkArgument(
                     !buyers.isEmpty() && !goods.isEmpty(),
@@ -140,15 +97,14 @@ final class MarketTable {
     }
 
     private void take(TableRow row) {
-        checkArgument(row.defect().isEmpty(), "%s", row.defect().orElse(""));
-        String name = buyerColumn.map(row::cell).orElse(Integer.toString(buyers.size()));
+        String name = row.cell(buyerColumn);
         checkArgument(
                 !name.matches("(?i)|(grand )?total|sum"),
                 "expected a buyer, got %s: --where leaves rows out",
                 SafeText.of(name));
-        if (goodColumn.isEmpty() && name.matches("(?i)" + SUPPLY)) {
+        if (goodColumn.isEmpty() && name.equalsIgnoreCase("supply")) {
             for (int good = 0; good < utilityColumns.size(); good++) {
-                keep(supplies, good, number(row, utilityColumns.get(good)), "supply for each good");
+                keep(supplies, good, row.number(utilityColumns.get(good)), "supply for each good");
             }
             return;
         }
@@ -157,18 +113,14 @@ final class MarketTable {
                 "expected one row for the buyer %s",
                 SafeText.of(name));
         int buyer = index(buyers, name);
-        keep(budgets, buyer, number(row, budgetColumn), "budget for each buyer");
-        String symbol =
-                MoneyText.of(row.cell(budgetColumn)).map(MoneyText::currency).orElse("");
-        checkArgument(currency.orElse(symbol).equals(symbol), "expected all budgets in one currency");
-        currency = Optional.of(symbol);
+        keep(budgets, buyer, row.number(budgetColumn), "budget for each buyer");
         for (int i = 0; i < utilityColumns.size(); i++) {
             int good = goodColumn.isPresent() ? index(goods, row.cell(goodColumn.get())) : i;
             // a pivot table leaves the goods empty that a buyer does not want
             if (goodColumn.isPresent() || !NumberText.isMissing(row.cell(utilityColumns.get(i)))) {
-                utilities.add(new Utility(buyer, good, number(row, utilityColumns.get(i))));
+                utilities.add(new Utility(buyer, good, row.number(utilityColumns.get(i))));
             }
-            supplyColumn.ifPresent(column -> keep(supplies, good, number(row, column), "supply for each good"));
+            supplyColumn.ifPresent(column -> keep(supplies, good, row.number(column), "supply for each good"));
         }
     }
 
@@ -180,12 +132,5 @@ final class MarketTable {
     private static void keep(Map<Integer, BigDecimal> numbers, int index, BigDecimal number, String what) {
         BigDecimal first = numbers.computeIfAbsent(index, unused -> number);
         checkArgument(first.compareTo(number) == 0, "expected one %s, got %s and %s", what, first, number);
-    }
-
-    private BigDecimal number(TableRow row, int column) {
-        return MoneyText.of(row.cell(column))
-                .flatMap(money -> money.value(mark))
-                .orElseThrow(() -> new IllegalArgumentException("expected a number in " + name(column) + ", got "
-                        + SafeText.of(row.cell(column)) + (buyerColumn.isEmpty() ? "; see --buyer-column" : "")));
     }
 }

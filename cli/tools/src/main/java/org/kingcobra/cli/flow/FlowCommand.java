@@ -22,6 +22,7 @@ import org.kingcobra.bft.model.Rational;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.TimeText;
 import org.kingcobra.mac.economy.flow.FlowWindows;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.economy.flow.PovertyProgramme;
@@ -189,8 +190,8 @@ public final class FlowCommand implements Callable<Integer> {
     private MoneyFlowGraph<String> read(Optional<FlowWindows<String>> windows) throws UsageException {
         long first = from.map(FlowCommand::time).orElse(0L);
         long last = until.map(text -> Math.max(0, time(text)) - 1).orElse(Long.MAX_VALUE);
-        if (from.isEmpty() && until.isEmpty() && window.isEmpty()) {
-            input.ignoreTimes();
+        if (from.isPresent() || until.isPresent() || window.isPresent()) {
+            input.requireTimes();
         }
         checkArgument(first <= last, "the time range is empty: give --from before --until");
         MoneyFlowGraph.Builder<String> graph = MoneyFlowGraph.builder();
@@ -224,10 +225,6 @@ public final class FlowCommand implements Callable<Integer> {
                     + " may belong to the period, and were left out: transfers of named coins and forgotten payments"
                     + " have no exact date. Give hop numbers after --from and --until to include them");
         }
-        checkArgument(
-                policy.length == 0
-                        || input.table().filter(PaymentTable::isUnitChosenHere).isEmpty(),
-                "the numbers of --redistribute have no unit: add --decimals");
         return graph.build();
     }
 
@@ -244,7 +241,8 @@ public final class FlowCommand implements Callable<Integer> {
 
     /** A date as seconds since 1970, or another whole number as it is. */
     private static long time(String text) {
-        return PaymentTimes.date(text)
+        return TimeText.parse(text)
+                .map(time -> time.instant().getEpochSecond())
                 .or(() -> Optional.ofNullable(Longs.tryParse(text)))
                 .orElseThrow(() -> new IllegalArgumentException(
                         "invalid time: expected a whole number or an ISO 8601 date, got " + SafeText.of(text)));
@@ -259,14 +257,14 @@ public final class FlowCommand implements Callable<Integer> {
                     bound);
         } else if (input.table().filter(PaymentTable::hasDates).isPresent()) {
             checkArgument(
-                    !bound.matches("[1-9]\\d{0,7}"),
+                    TimeText.parse(bound).isPresent(),
                     "the table has dates, and %s is not one: give a date such as 2026-01-31 after --from and --until",
                     bound);
         } else {
             checkArgument(
                     Longs.tryParse(bound) != null,
                     "the input has no dates, so %s is invalid: give a whole number after --from and --until; "
-                            + "for a table, see --columns time=NAME and --time-unit",
+                            + "for a table, see --time-column",
                     bound);
         }
     }
@@ -280,11 +278,7 @@ public final class FlowCommand implements Callable<Integer> {
             ends = ends.isEmpty() ? List.of(SampleEconomy.MINT, SampleEconomy.TAX_OFFICE) : ends;
         }
         Stream.concat(exemptNames.stream(), hub.stream()).forEach(name -> exempt.add(party(graph, name)));
-        FlowReport report = new FlowReport(
-                graph,
-                input.description(),
-                input.warnings(),
-                input.table().map(PaymentTable::unit).orElse(""));
+        FlowReport report = new FlowReport(graph, input.description(), input.warnings(), input.unit());
         hub.ifPresent(name -> report.addColoredMoney(party(graph, name), rate.orElseThrow(), exempt));
         if (!ends.isEmpty()) {
             report.addMaximumFlow(party(graph, ends.get(0)), party(graph, ends.get(1)), windows);
@@ -308,8 +302,7 @@ public final class FlowCommand implements Callable<Integer> {
     }
 
     /** By its name, or by the start of its name if no other party shares that. */
-    private static String party(MoneyFlowGraph<String> graph, String given) {
-        String name = graph.contains(given) ? given : PaymentTable.canonical(given);
+    private static String party(MoneyFlowGraph<String> graph, String name) {
         List<String> matches = graph.contains(name)
                 ? List.of(name)
                 : graph.parties().stream()

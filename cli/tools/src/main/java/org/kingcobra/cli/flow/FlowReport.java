@@ -59,7 +59,7 @@ final class FlowReport {
     private final Map<String, LorenzCurve> curves = new LinkedHashMap<>();
     private final Map<String, String> charts = new LinkedHashMap<>();
 
-    /** @param unit of all amounts, such as 0.01 EUR; empty if they are as in the input */
+    /** @param unit of all amounts, such as 0.01; empty if they are as in the input */
     FlowReport(MoneyFlowGraph<String> graph, String source, long warnings, String unit) {
         this.graph = graph;
         graph.parties().stream()

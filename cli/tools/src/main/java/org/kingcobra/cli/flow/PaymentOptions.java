@@ -1,91 +1,77 @@
 package org.kingcobra.cli.flow;
 
-import java.util.ArrayList;
-import java.util.List;
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.math.BigDecimal;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.cli.table.TableOptions;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say how the rows of a table become payments. */
 final class PaymentOptions {
-    /** The meaning of a negative amount from a payer to a payee. */
-    enum Negative {
-        REVERSE,
-        ABSOLUTE,
-        SKIP
-    }
-
-    enum Sign {
-        NEGATIVE,
-        POSITIVE
-    }
-
-    /** The unit of a time since 1970. */
-    enum EpochUnit {
-        S(0),
-        MS(3),
-        US(6),
-        NS(9);
-
-        /** The unit is 10^-decimals seconds. */
-        final int decimals;
-
-        EpochUnit(int decimals) {
-            this.decimals = decimals;
-        }
-    }
+    static final int DECIMALS_MAX = 18;
 
     @Option(
-            names = "--columns",
-            split = ",",
+            names = "--payer-column",
             paramLabel = "NAME",
-            description = "the columns to read: PAYER,PAYEE[,AMOUNT[,TIME]] by name or number, or ROLE=NAME for"
-                    + " the roles payer, payee, amount, time, account, counterparty, debit, credit,"
-                    + " direction, currency and status; an empty name means none (default: detected from"
-                    + " the header)")
-    List<String> columns = new ArrayList<>();
+            description = "a table's column of the payer (default: payer)")
+    Optional<String> payer = Optional.empty();
+
+    @Option(
+            names = "--payee-column",
+            paramLabel = "NAME",
+            description = "a table's column of the payee (default: payee)")
+    Optional<String> payee = Optional.empty();
+
+    @Option(
+            names = "--amount-column",
+            paramLabel = "NAME",
+            description = "a table's column of the amount (default: amount)")
+    Optional<String> amount = Optional.empty();
+
+    @Option(
+            names = "--time-column",
+            paramLabel = "NAME",
+            description = "a table's column of the time (default: time or date)")
+    Optional<String> time = Optional.empty();
 
     @Option(
             names = "--decimals",
             paramLabel = "N",
-            description = "the number of decimal places of the unit in which results are reported; 2 means cents"
-                    + " (default: as many as the amounts have)")
-    Optional<Integer> decimals = Optional.empty();
-
-    @Option(names = "--round", description = "round amounts that have more decimals than --decimals")
-    boolean isRounding;
-
-    @Option(
-            names = "--negative",
-            paramLabel = "RULE",
-            description = "how to treat a negative amount: swap payer and payee (reverse), ignore the sign (absolute),"
-                    + " or ignore the row (skip)")
-    Optional<Negative> negative = Optional.empty();
-
-    @Option(
-            names = "--outgoing",
-            paramLabel = "SIGN",
-            description = "the sign of outgoing payments in an account statement: negative or positive")
-    Optional<Sign> outgoing = Optional.empty();
-
-    @Option(
-            names = "--time-unit",
-            paramLabel = "UNIT",
-            description = "the unit of Unix timestamps in the time column: s, ms, us or ns (default: detected from"
-                    + " their magnitude)")
-    Optional<EpochUnit> timeUnit = Optional.empty();
+            description =
+                    "the number of decimal places of a table's amounts; with 2, results are in cents (default: 0)")
+    int decimals;
 
     @Mixin
     TableOptions table = new TableOptions();
 
     boolean areDefault() {
-        return columns.isEmpty()
-                && decimals.orElse(0) == 0
-                && !isRounding
-                && negative.isEmpty()
-                && outgoing.isEmpty()
-                && timeUnit.isEmpty()
-                && table.areDefault();
+        return Stream.of(payer, payee, amount, time).allMatch(Optional::isEmpty) && decimals == 0 && table.areDefault();
+    }
+
+    /** The unit of all results, such as 0.01. It is empty for whole amounts. */
+    String unit() {
+        return decimals == 0 ? "" : BigDecimal.valueOf(1, decimals).toPlainString();
+    }
+
+    /** @throws IllegalArgumentException unless the amount is a whole number of units from 0 to 2^63 - 1 */
+    long units(BigDecimal value) {
+        checkArgument(
+                value.signum() >= 0,
+                "the amount %s is negative: swap payer and payee, or leave the row out with --where",
+                value);
+        BigDecimal units = value.movePointRight(decimals);
+        checkArgument(
+                units.stripTrailingZeros().scale() <= 0,
+                "the amount %s has more than %s decimals: raise --decimals, or round the amounts",
+                value,
+                decimals);
+        checkArgument(
+                units.toBigInteger().bitLength() < Long.SIZE,
+                "the amount %s exceeds 2^63 - 1 units: use a larger unit",
+                value);
+        return units.longValueExact();
     }
 }

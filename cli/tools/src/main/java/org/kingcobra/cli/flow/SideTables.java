@@ -2,22 +2,16 @@ package org.kingcobra.cli.flow;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.primitives.Longs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
-import org.kingcobra.cli.table.TableRow;
 import org.kingcobra.mac.economy.flow.GainCycles.Exchange;
 import org.kingcobra.mac.economy.price.PriceSeries;
 
@@ -30,12 +24,10 @@ final class SideTables {
         Map<String, String> names = new HashMap<>();
         try (Table table = Table.open(file, new TableOptions())) {
             List<Integer> columns = columns(table, "party", "name");
-            forEach(
-                    table,
+            table.forEachOrRefuse(
                     columns,
                     row -> checkArgument(
-                            names.put(PaymentTable.canonical(row.cell(columns.get(0))), row.cell(columns.get(1)))
-                                    == null,
+                            names.put(row.id(columns.get(0)), row.id(columns.get(1))) == null,
                             "expected each party once"));
         }
         return names;
@@ -45,14 +37,13 @@ final class SideTables {
         List<Exchange<String>> all = new ArrayList<>();
         try (Table table = Table.open(file, new TableOptions())) {
             List<Integer> columns = columns(table, "from", "to", "given", "received");
-            forEach(
-                    table,
+            table.forEachOrRefuse(
                     columns,
                     row -> all.add(new Exchange<>(
-                            row.cell(columns.get(0)),
-                            row.cell(columns.get(1)),
-                            whole(row.cell(columns.get(2))),
-                            whole(row.cell(columns.get(3))))));
+                            row.id(columns.get(0)),
+                            row.id(columns.get(1)),
+                            row.whole(columns.get(2)),
+                            row.whole(columns.get(3)))));
         }
         return all;
     }
@@ -61,16 +52,12 @@ final class SideTables {
         Map<String, TreeMap<Long, PriceSeries.Point>> goods = new LinkedHashMap<>();
         try (Table table = Table.open(file, new TableOptions())) {
             List<Integer> columns = columns(table, "good", "period", "price");
-            PaymentTimes periods = PaymentTimes.of(table, columns.subList(1, 2), Optional.empty(), true)
-                    .orElseThrow();
-            NumberText numbers = table.numbers(columns.subList(2, 3));
-            forEach(table, columns, row -> {
-                double price = numbers.parse(row.cell(columns.get(2)))
-                        .orElseThrow(() -> new IllegalArgumentException("expected a number as price"))
-                        .doubleValue();
+            PaymentTimes periods = PaymentTimes.of(table, columns.get(1));
+            table.forEachOrRefuse(columns, row -> {
+                double price = row.number(columns.get(2)).doubleValue();
                 PriceSeries.Point point = new PriceSeries.Point(periods.time(row), price);
                 Map<Long, PriceSeries.Point> points =
-                        goods.computeIfAbsent(row.cell(columns.get(0)), absent -> new TreeMap<>());
+                        goods.computeIfAbsent(row.id(columns.get(0)), absent -> new TreeMap<>());
                 checkArgument(points.put(point.period(), point) == null, "expected one price for each good and period");
             });
         }
@@ -83,32 +70,11 @@ final class SideTables {
     private static List<Integer> columns(Table table, String... names) throws UsageException {
         List<Integer> columns = new ArrayList<>();
         for (String name : names) {
-            if (table.header().stream().noneMatch(name::equalsIgnoreCase)) {
-                throw new UsageException("columns are missing: expected the columns " + Table.listed(List.of(names))
-                        + " in " + table.name() + ", found " + Table.listed(table.header()));
-            }
-            columns.add(table.column(name));
+            columns.add(table.find(name)
+                    .orElseThrow(() -> new UsageException(
+                            "columns are missing: expected the columns " + Table.listed(List.of(names)) + " in "
+                                    + table.name() + ", separated by commas, found " + Table.listed(table.header()))));
         }
         return columns;
-    }
-
-    private static void forEach(Table table, List<Integer> columns, Consumer<TableRow> consumer) throws UsageException {
-        table.forEach(columns, row -> {
-            try {
-                checkArgument(row.defect().isEmpty(), "%s", row.defect().orElse(""));
-                columns.forEach(column -> checkArgument(
-                        !row.cell(column).isEmpty(),
-                        "expected a value in the column %s",
-                        table.header().get(column)));
-                consumer.accept(row);
-            } catch (IllegalArgumentException e) {
-                throw new UsageException(SafeText.line(table.name() + ":" + row.line() + ": " + e.getMessage()));
-            }
-        });
-    }
-
-    private static long whole(String cell) {
-        return Optional.ofNullable(Longs.tryParse(cell))
-                .orElseThrow(() -> new IllegalArgumentException("expected a whole number, got " + SafeText.of(cell)));
     }
 }

@@ -75,7 +75,6 @@ final class FileProfile implements ReadingsFile.Sink {
 
     private final String file;
     private final Consumer<String> report;
-    private final Optional<ErrorCodes> errorCodes;
     private final Map<String, Facts> sensors = new LinkedHashMap<>();
     private final Set<Order> orders = EnumSet.allOf(Order.class);
     private Optional<Label> last = Optional.empty();
@@ -87,11 +86,9 @@ final class FileProfile implements ReadingsFile.Sink {
 
     private long readings;
     private long malformed;
-    private boolean isJoined;
 
     private FileProfile(ReadingsFile file, Consumer<String> report) {
         this.file = file.name();
-        errorCodes = file.areEnds() ? Optional.empty() : Optional.of(file.errorCodes());
         this.report = report;
     }
 
@@ -102,11 +99,12 @@ final class FileProfile implements ReadingsFile.Sink {
         if (profile.malformed > REPORTED_MAX) {
             report.accept(file.name() + ": " + (profile.malformed - REPORTED_MAX) + " more malformed lines");
         }
-        if (profile.sensors.isEmpty()) {
-            throw new UsageException("there is no reading in " + file.name());
+        if (profile.isMalformed()) {
+            report.accept(file.name() + ": malformed readings count as missing; see --missing, the options for columns,"
+                    + " and docs/reference/tables.md");
         }
-        if (profile.errorCodes.isPresent()) {
-            profile.errorCodes.get().check();
+        if (profile.silent().size() == profile.sensors.size()) {
+            throw new UsageException("there is no reading in " + file.name());
         }
         return profile;
     }
@@ -126,7 +124,6 @@ final class FileProfile implements ReadingsFile.Sink {
         BigDecimal lo = ends.get().lo();
         BigDecimal hi = ends.get().hi();
         BigDecimal written = ends.get().written();
-        errorCodes.ifPresent(codes -> codes.add(written));
         BigDecimal width = hi.subtract(lo);
         decimals = Math.max(decimals, Math.max(lo.scale(), hi.scale()));
         if (written.signum() != 0) {
@@ -149,11 +146,6 @@ final class FileProfile implements ReadingsFile.Sink {
     /** The digits before the decimal point. The count is negative for a number below 0.1. */
     private static int digits(BigDecimal number) {
         return number.signum() == 0 ? NO_DIGITS : number.precision() - number.scale();
-    }
-
-    @Override
-    public void header() {
-        isJoined = true;
     }
 
     @Override
@@ -210,11 +202,6 @@ final class FileProfile implements ReadingsFile.Sink {
                 .findFirst()
                 .orElse(0);
         return BigDecimal.valueOf(1, mostCommon);
-    }
-
-    /** Whether a second header shows that two files were concatenated. */
-    boolean isJoined() {
-        return isJoined;
     }
 
     boolean isIn(Order order) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
             "",
             "The input table has either one row per reading, or one row per round with a column per"
                     + " sensor.%nA reading has a round or time, a sensor, and a value or the bounds lo and hi of an"
-                    + " interval.%nThe detected layout is reported on standard error.%nIf --half-width or --tau is"
+                    + " interval.%nThe columns in use are reported on standard error.%nIf --half-width or --tau is"
                     + " missing, the command suggests values that fit the file.%nAfter the rounds, standard error has"
                     + " a summary line for each accused sensor.",
             "",

@@ -1,32 +1,81 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.Streams;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 
 /**
  * The role of each column in a table of readings.
  *
- * @param round the columns of the round's label
+ * @param round the column of the round's label
+ * @param areTimes whether the labels are times
  * @param sensor the column of the sensor's id; empty if each sensor has a column
  * @param values the column of the value, those of both ends of the interval, or one for each sensor
  * @param areEnds whether the values are the two ends of an interval
  */
-record ReadingColumns(List<Integer> round, Optional<Integer> sensor, List<Integer> values, boolean areEnds) {
+record ReadingColumns(int round, boolean areTimes, Optional<Integer> sensor, List<Integer> values, boolean areEnds) {
+    /** The columns that the user named. */
+    record Names(Optional<String> round, Optional<String> time, Optional<String> sensor, List<String> values) {}
+
+    /** Finds the columns by the user's names, or else by the default names. */
+    static ReadingColumns of(Table table, Names names) throws UsageException {
+        if (names.round().isPresent() && names.time().isPresent()) {
+            throw new UsageException("two columns would define the rounds: give --round-column or --time-column");
+        }
+        boolean areTimes = names.time().isPresent()
+                || (names.round().isEmpty() && table.find("round").isEmpty());
+        Optional<String> label = names.round().or(names::time);
+        String option = "--round-column or --time-column";
+        int round =
+                label.isPresent() ? table.column(option, label.get()) : table.column(option, "round", "time", "date");
+        List<Integer> values = new ArrayList<>();
+        for (String name : names.values()) {
+            values.add(table.column("--value-column", name));
+        }
+        if (values.isEmpty()
+                && names.sensor().isEmpty()
+                && table.find("sensor", "value", "lo", "hi").isEmpty()) {
+            values.addAll(table.namedOthers(List.of(round)));
+            values.removeIf(column -> table.header().get(column).matches("(?i)round|time|date"));
+        }
+        if (values.size() > 1) {
+            if (names.sensor().isPresent()) {
+                throw new UsageException("--sensor-column allows one column of values: give --value-column once");
+            }
+            return new ReadingColumns(round, areTimes, Optional.empty(), values, false);
+        }
+        int sensor = table.column("--sensor-column", names.sensor().orElse("sensor"));
+        List<Integer> read = values.isEmpty() ? defaultValues(table, List.of(round, sensor)) : values;
+        return new ReadingColumns(round, areTimes, Optional.of(sensor), read, read.size() == 2);
+    }
+
+    /** The ends of an interval, the only column that is left, or the column {@code value}. */
+    private static List<Integer> defaultValues(Table table, List<Integer> used) throws UsageException {
+        if (table.find("lo", "hi").isPresent()) {
+            return List.of(table.column("--value-column", "lo"), table.column("--value-column", "hi"));
+        }
+        return table.header().size() == used.size() + 1 && table.others(used).size() == 1
+                ? table.namedOthers(used)
+                : List.of(table.column("--value-column", "value"));
+    }
+
     List<Integer> all() {
-        return Stream.of(round.stream(), sensor.stream(), values.stream())
-                .flatMap(columns -> columns)
+        return Streams.concat(Stream.of(round), sensor.stream(), values.stream())
                 .toList();
     }
 
     /** Describes the columns for the user. */
-    String description(Table table, boolean areTimes) {
+    String description(Table table) throws UsageException {
         return (areTimes ? "times in " : "rounds in ")
-                + table.names(round)
+                + table.names(List.of(round))
                 + sensor.map(column -> ", sensors in " + table.names(List.of(column)))
                         .orElse(", a sensor in each of")
                 + (sensor.isEmpty() ? " " : areEnds ? ", intervals in " : ", values in ")
-                + table.names(values);
+                + table.names(values)
+                + table.describeIgnored(all());
     }
 }

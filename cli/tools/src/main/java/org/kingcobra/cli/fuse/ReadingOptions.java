@@ -1,6 +1,5 @@
 package org.kingcobra.cli.fuse;
 
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -60,20 +59,26 @@ public final class ReadingOptions {
     @Option(
             names = "--round-column",
             paramLabel = "NAME",
-            description = "the column of the round or time; give it twice if date and time are separate columns"
-                    + " (default: detected)")
-    private List<String> roundColumns = List.of();
+            description = "the column of the round's number or label (default: round)")
+    private Optional<String> roundColumn = Optional.empty();
+
+    @Option(
+            names = "--time-column",
+            paramLabel = "NAME",
+            description = "the column of the time, in a table without rounds (default: time or date)")
+    private Optional<String> timeColumn = Optional.empty();
 
     @Option(
             names = "--sensor-column",
             paramLabel = "NAME",
-            description = "the column of the sensor's id (default: detected)")
-    private @Nullable String sensorColumn;
+            description = "the column of the sensor's id (default: sensor)")
+    private Optional<String> sensorColumn = Optional.empty();
 
     @Option(
             names = "--value-column",
             paramLabel = "NAME",
-            description = "the column of the value; repeat it if each sensor has its own column (default: detected)")
+            description = "the column of the value; repeat it if each sensor has its own column (default: value, lo and"
+                    + " hi, or the remaining columns)")
     private List<String> valueColumns = List.of();
 
     @Option(
@@ -82,13 +87,6 @@ public final class ReadingOptions {
             paramLabel = "CODE",
             description = "values that mean a missing reading, such as -127,ERR")
     private List<String> missing = List.of();
-
-    @Option(
-            names = "--valid",
-            split = ",",
-            paramLabel = "NUMBER",
-            description = "values to accept as readings, although they look like error codes")
-    private List<BigDecimal> valid = List.of();
 
     @Mixin
     private TableOptions table;
@@ -102,10 +100,7 @@ public final class ReadingOptions {
 
     ReadingsFile.Wanted wanted() throws UsageException {
         return new ReadingsFile.Wanted(
-                new ColumnGuess.Wanted(roundColumns, Optional.ofNullable(sensorColumn), valueColumns),
-                halfWidth(),
-                missing,
-                valid);
+                new ReadingColumns.Names(roundColumn, timeColumn, sensorColumn, valueColumns), halfWidth(), missing);
     }
 
     /** Whether none of them is given. */
@@ -114,11 +109,11 @@ public final class ReadingOptions {
                 && every == null
                 && hold == null
                 && repeated == null
-                && roundColumns.isEmpty()
-                && sensorColumn == null
+                && roundColumn.isEmpty()
+                && timeColumn.isEmpty()
+                && sensorColumn.isEmpty()
                 && valueColumns.isEmpty()
                 && missing.isEmpty()
-                && valid.isEmpty()
                 && table.areDefault();
     }
 

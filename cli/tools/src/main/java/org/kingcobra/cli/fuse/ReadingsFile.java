@@ -2,12 +2,9 @@ package org.kingcobra.cli.fuse;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.NumberText;
@@ -21,13 +18,8 @@ import org.kingcobra.fusion.HalfWidth;
  * counts as a missing reading of its sensor.
  */
 final class ReadingsFile {
-    /** Time formats whose text sorts in time order. */
-    private static final Pattern TEXT_ORDER = Pattern.compile("\\d{4}-\\d{2}-\\d{2}|\\d{10}");
-
     private final Table table;
     private final ReadingColumns columns;
-    private final List<Integer> quantities;
-    private final NumberText numbers;
     private final Optional<TimeText> times;
     private final Wanted wanted;
     private final Optional<HalfWidth> halfWidth;
@@ -49,10 +41,8 @@ final class ReadingsFile {
      * The user's options for the file.
      *
      * @param missing words and numbers that stand for no reading
-     * @param valid numbers that are readings, although they look like error codes
      */
-    record Wanted(
-            ColumnGuess.Wanted columns, Optional<HalfWidth> halfWidth, List<String> missing, List<BigDecimal> valid) {}
+    record Wanted(ReadingColumns.Names columns, Optional<HalfWidth> halfWidth, List<String> missing) {}
 
     /**
      * The ends of an interval, exactly.
@@ -71,31 +61,34 @@ final class ReadingsFile {
         /** One reading. It has no ends if the sensor measured nothing or the value is unreadable. */
         void reading(Label round, String sensor, Optional<Ends> ends) throws UsageException;
 
-        /** The header appears again, because two files were concatenated. */
-        default void header() {}
-
         default void malformed(long line, String expected) {}
     }
 
-    /** Infers the file's layout from its first lines. */
     ReadingsFile(Table table, Wanted wanted) throws UsageException {
-        if (table.header().size() < 2) {
-            throw new UsageException(
-                    "the header is missing: expected one such as round,sensor,value in " + table.name());
-        }
         this.table = table;
         this.wanted = wanted;
-        columns = ColumnGuess.find(table, wanted.columns());
-        quantities = ColumnGuess.quantities(table, columns);
+        columns = ReadingColumns.of(table, wanted.columns());
+        table.checkUniform("unit", columns.all());
         halfWidth = wanted.halfWidth();
-        numbers = table.numbers(columns.values());
-        times = table.times(columns.round());
+        times = columns.areTimes() ? Optional.of(firstTime(table, columns.round())) : Optional.empty();
         missingNumbers = wanted.missing().stream()
-                .flatMap(code -> NumberText.PLAIN.parse(code).stream())
+                .flatMap(code -> NumberText.parse(code).stream())
                 .toList();
         if (columns.areEnds() && halfWidth.isPresent()) {
             throw new UsageException("the file has the columns lo and hi: remove --half-width");
         }
+    }
+
+    private static TimeText firstTime(Table table, int column) throws UsageException {
+        String first = table.firstValue(column).orElse("");
+        Optional<TimeText> time = TimeText.parse(first);
+        if (first.isEmpty()) {
+            table.forEachOrRefuse(List.of(column), row -> {}); // says why no row counts
+            throw new UsageException("there is no reading with a time in " + table.name());
+        }
+        return time.orElseThrow(() ->
+                new UsageException("expected " + TimeText.EXPECTED + " in " + table.names(List.of(column)) + ", got "
+                        + SafeText.of(first) + ": convert the times, or read them as labels with --round-column"));
     }
 
     /** Whether the file has values, and the user has given no half-width. */
@@ -113,22 +106,18 @@ final class ReadingsFile {
     }
 
     /** Describes in one line how the file is read. */
-    String description() {
-        return columns.description(table, times.isPresent()) + table.description() + numbers.description();
+    String description() throws UsageException {
+        return columns.description(table);
     }
 
-    /** Advice on sorting the rounds: a shell command if their labels sort as text, else the column's name. */
+    /** Advice on sorting the rounds: a shell command for CSV, else the column's name. */
     String sorting() {
-        int column = columns.round().get(0);
-        boolean isText = times.isEmpty()
-                || table.sample(column).stream()
-                        .allMatch(cell -> TEXT_ORDER.matcher(cell).lookingAt());
-        return table.sortCommand(column)
-                .filter(command -> isText && columns.round().size() == 1)
+        return table.sortCommand(columns.round())
                 .map(command -> "with " + command)
-                .orElse("by " + roundNames());
+                .orElse("by " + roundName());
     }
 
+    /** The first time, whose zone applies to the output; empty if the rounds have labels. */
     Optional<TimeText> times() {
         return times;
     }
@@ -138,32 +127,20 @@ final class ReadingsFile {
         return columns.areEnds();
     }
 
-    /** The names of the round's columns for a message. */
-    String roundNames() {
-        return table.names(columns.round());
-    }
-
-    boolean isRoundNamedLikeTime() {
-        return columns.round().stream().map(table.header()::get).anyMatch(ColumnGuess::isForTimes);
-    }
-
-    /** A new search for error codes among the file's values. */
-    ErrorCodes errorCodes() {
-        return new ErrorCodes(wanted.valid());
+    /** The name of the round's column for a message. */
+    String roundName() {
+        return table.names(List.of(columns.round()));
     }
 
     /** Reads the whole file. */
     void forEach(Sink sink) throws UsageException {
-        List<Integer> needed = new ArrayList<>(columns.all());
-        needed.addAll(quantities);
-        table.forEach(needed, new Pass(sink));
+        table.forEach(columns.all(), new Pass(sink));
     }
 
     /** One pass through the file. */
     private final class Pass implements Table.RowSink {
         private final Sink sink;
         private final List<Optional<BigDecimal>> measured = new ArrayList<>();
-        private final Map<Integer, String> firstQuantities = new HashMap<>();
         private Label last = new Label("", OptionalLong.empty());
 
         Pass(Sink sink) {
@@ -171,40 +148,24 @@ final class ReadingsFile {
         }
 
         @Override
-        public void header() {
-            sink.header();
-        }
-
-        @Override
         public void row(TableRow row) throws UsageException {
-            Optional<Label> label = label(row.joined(columns.round()));
+            Optional<Label> label = label(row.cell(columns.round()));
             Optional<String> wrong = read(row);
             if (label.isEmpty() || wrong.isPresent()) {
                 sink.malformed(row.line(), wrong.orElseGet(() -> expectedLabel(row)));
-            } else {
-                checkQuantity(row);
             }
             if (label.isPresent()) {
                 handOn(label.get(), row);
             }
         }
 
-        /** Readings of two quantities, or in two units, must not meet in one round. */
-        private void checkQuantity(TableRow row) throws UsageException {
-            for (int column : quantities) {
-                String cell = row.cell(column);
-                String first = cell.isEmpty() ? cell : firstQuantities.computeIfAbsent(column, unused -> cell);
-                if (!first.equals(cell)) {
-                    throw new UsageException("there are several quantities or units: "
-                            + Table.quoted(List.of(first, cell)) + " in " + table.names(List.of(column))
-                            + ": choose one, as with " + table.whereOption(column, "=", first));
-                }
-            }
-        }
-
         private Optional<Label> label(String text) {
             if (!text.equals(last.text())) {
-                OptionalLong nanos = times.isPresent() ? times.get().parse(text) : OptionalLong.empty();
+                OptionalLong nanos = times.flatMap(first -> TimeText.parse(text)
+                                .filter(time ->
+                                        time.zone().isPresent() == first.zone().isPresent()))
+                        .map(TimeText::nanos)
+                        .orElse(OptionalLong.empty());
                 if (text.isEmpty() || !SafeText.isHarmless(text) || nanos.isPresent() != times.isPresent()) {
                     return Optional.empty();
                 }
@@ -215,7 +176,7 @@ final class ReadingsFile {
 
         private String expectedLabel(TableRow row) {
             return "expected " + (times.isPresent() ? "a time like the first" : "a round") + ", got "
-                    + SafeText.of(row.joined(columns.round()));
+                    + SafeText.of(row.cell(columns.round()));
         }
 
         /** Reads the line's measurements. Returns the error message for its first defect. */
@@ -231,14 +192,14 @@ final class ReadingsFile {
             Optional<String> wrong = Optional.empty();
             for (int column : columns.values()) {
                 String cell = row.cell(column);
-                Optional<BigDecimal> number = numbers.parse(cell);
+                Optional<BigDecimal> number = NumberText.parse(cell);
                 measured.add(
                         number.filter(value -> missingNumbers.stream().noneMatch(code -> code.compareTo(value) == 0)));
                 if (number.isEmpty()
                         && !NumberText.isMissing(cell)
                         && !wanted.missing().contains(cell)
                         && wrong.isEmpty()) {
-                    wrong = Optional.of("expected a number" + numbers.description() + ", got " + SafeText.of(cell));
+                    wrong = Optional.of("expected " + NumberText.EXPECTED + ", got " + SafeText.of(cell));
                 }
             }
             return wrong.or(() -> areEnds() ? wrongEnds() : Optional.empty());

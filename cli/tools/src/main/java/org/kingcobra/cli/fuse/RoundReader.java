@@ -75,13 +75,11 @@ final class RoundReader {
     /** Passes on every round: in the order of the file if it has one, else of time, else of first appearance. */
     void forEach(Sink sink) throws UsageException {
         if (rules.isByInterval() && file.times().isEmpty()) {
-            throw new UsageException("--every needs times, but there are only rounds in " + file.roundNames());
-        }
-        if (rules.isByInterval()) {
-            times().checkOrder(file.roundNames());
+            throw new UsageException(
+                    "--every needs times, but there are only rounds in " + file.roundName() + ": give --time-column");
         }
         if (isInOrder()) {
-            boolean isNumbered = mayBeNumbered() && profile.repeating() <= tau;
+            boolean isNumbered = profile.repeating() <= tau;
             Grouping grouping = new Grouping(sink, isNumbered, ImmutableRangeSet.of());
             file.forEach((label, sensor, ends) -> {
                 Optional<Interval> reading = ends.map(some -> scale.interval(some.lo(), some.hi()));
@@ -92,7 +90,7 @@ final class RoundReader {
             return;
         }
         StoredReadings stored = store();
-        boolean isNumbered = mayBeNumbered() && !stored.areNumbersDoubtful(tau);
+        boolean isNumbered = !stored.areNumbersDoubtful(tau);
         Grouping grouping = new Grouping(sink, isNumbered, mayGoBack() ? stored.hoursTwice() : ImmutableRangeSet.of());
         stored.forEach(grouping);
         grouping.finish();
@@ -132,10 +130,6 @@ final class RoundReader {
     /** Whether intervals may hold an hour that came twice, and the user has not said which reading counts then. */
     private boolean mayGoBack() {
         return rules.isByInterval() && rules.repeated().isEmpty() && !hasZone();
-    }
-
-    private boolean mayBeNumbered() {
-        return !profile.isJoined() && !file.isRoundNamedLikeTime();
     }
 
     private boolean isInOrder() {

@@ -33,6 +33,7 @@ import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
+import org.kingcobra.cli.table.TimeText;
 import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.client.CourtReader;
 import picocli.CommandLine.Command;
@@ -54,7 +55,7 @@ import picocli.CommandLine.Spec;
             "Merit is (trust + 1) / (trust + blame + 2), so 0.5 means that there is no evidence either"
                     + " way. See docs/explanation/advice.md.",
             "",
-            "Exit status: 0 on success, 1 for a malformed line, 2 for invalid usage."
+            "Exit status: 0 on success, 2 for invalid usage or a malformed row."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class MeritCommand implements Callable<Integer> {
@@ -138,16 +139,20 @@ public final class MeritCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         try (Table table = Table.open(ratings.orElseThrow(), tableOptions)) {
-            RatingsTable file = new RatingsTable(table, columns);
+            RatingsTable file = new RatingsTable(table, columns, mayFade());
             say("read as: " + file.description());
-            List<Citation<String>> citations = file.read(this::say);
+            List<Citation<String>> citations = file.read();
             print(report(citations, time(file, citations), halfLifeMillis));
-            return file.isMalformed() ? ExitCode.FOUND_WRONG : ExitCode.OK;
+            return ExitCode.OK;
         }
     }
 
+    private boolean mayFade() {
+        return !halfLife.equals(Optional.of("never"));
+    }
+
     private long halfLifeMillis() throws UsageException {
-        if (halfLife.isEmpty() || halfLife.get().equals("never")) {
+        if (halfLife.isEmpty() || !mayFade()) {
             return halfLife.isEmpty() ? Merit.HALF_LIFE_MILLIS : Long.MAX_VALUE;
         }
         Matcher span = SPAN.matcher(halfLife.get());
@@ -200,12 +205,15 @@ public final class MeritCommand implements Callable<Integer> {
     }
 
     private Optional<Instant> time(RatingsTable file, List<Citation<String>> citations) throws UsageException {
-        if ((at.isPresent() || halfLife.isPresent()) && !file.hasTimes()) {
+        if ((at.isPresent() || (halfLife.isPresent() && mayFade())) && !file.hasTimes()) {
             throw new UsageException((at.isPresent() ? "--at" : "--half-life")
                     + " needs a table with times: specify their column with --time-column");
         }
         if (at.isPresent()) {
-            return Optional.of(Instant.ofEpochMilli(file.millis(at.get())));
+            return Optional.of(TimeText.parse(at.get())
+                    .orElseThrow(() -> new UsageException(
+                            "invalid --at: expected " + TimeText.EXPECTED + ", got " + SafeText.of(at.get())))
+                    .instant());
         }
         return citations.stream()
                 .map(Citation::timeMillis)

@@ -4,14 +4,11 @@ import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.parquet.ParquetReadOptions;
 import org.apache.parquet.column.ColumnReader;
@@ -34,13 +31,11 @@ final class ParquetTable implements TableFormat {
 
     private final List<Path> parts;
     private final MessageType schema;
-    private final TableHeader header;
     private final List<Optional<Function<ColumnReader, String>>> decoders;
-    private final List<TableRow> sample = new ArrayList<>();
     private long rows;
     private long rowsRead;
 
-    ParquetTable(List<Path> parts) throws IOException, UsageException {
+    ParquetTable(List<Path> parts) throws IOException {
         this.parts = parts;
         try (ParquetFileReader first = open(parts.get(0))) {
             schema = first.getFileMetaData().getSchema();
@@ -54,17 +49,11 @@ final class ParquetTable implements TableFormat {
                 rows += reader.getRecordCount();
             }
         }
-        header = TableHeader.of(schema.getFields().stream().map(Type::getName).toList(), TableHeader.Origin.NAMED);
         decoders = schema.getFields().stream().map(ParquetCells::decoder).toList();
-        Set<Integer> readable = IntStream.range(0, decoders.size())
-                .filter(this::isReadable)
-                .boxed()
-                .collect(Collectors.toSet());
-        scan(readable, row -> sample.add(row) && sample.size() < Table.SAMPLE_ROWS);
     }
 
     /** The parts in a folder, as Spark and other engines write them. Names that begin with a point or _ are skipped. */
-    static ParquetTable ofParts(Path folder) throws IOException, UsageException {
+    static ParquetTable ofParts(Path folder) throws IOException {
         List<Path> parts;
         try (Stream<Path> files = Files.list(folder)) {
             parts = files.filter(file -> !file.getFileName().toString().matches("[._].*"))
@@ -105,33 +94,18 @@ final class ParquetTable implements TableFormat {
     }
 
     @Override
-    public TableHeader header() {
-        return header;
-    }
-
-    @Override
-    public List<TableRow> sample() {
-        return sample;
-    }
-
-    @Override
-    public boolean isSampleWhole() {
-        return sample.size() == rows;
-    }
-
-    @Override
-    public boolean isReadable(int column) {
-        return decoders.get(column).isPresent();
+    public List<String> header() {
+        return schema.getFields().stream().map(Type::getName).toList();
     }
 
     @Override
     public void scan(Set<Integer> columns, Visitor visitor) throws UsageException, IOException {
         List<Integer> chosen = columns.stream().sorted().toList();
         for (int column : chosen) {
-            if (!isReadable(column)) {
+            if (decoders.get(column).isEmpty()) {
                 throw new UsageException(SafeText.line(
                         "a column has an unsupported type: expected numbers, times or text in the column `"
-                                + header.names().get(column) + "`, got "
+                                + schema.getFieldName(column) + "`, got "
                                 + schema.getType(column).toString().replaceAll("\\s+", " ")
                                 + ": choose another column, or select its parts when you export"));
             }
@@ -190,10 +164,5 @@ final class ParquetTable implements TableFormat {
     @Override
     public int percentRead() {
         return rows == 0 ? 100 : (int) (100 * rowsRead / rows);
-    }
-
-    @Override
-    public String description() {
-        return ", Parquet" + (parts.size() > 1 ? " in " + parts.size() + " parts" : "");
     }
 }

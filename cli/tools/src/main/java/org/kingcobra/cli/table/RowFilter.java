@@ -12,7 +12,7 @@ import org.kingcobra.cli.UsageException;
 record RowFilter(List<Condition> conditions) {
     record Condition(int column, Pattern value, boolean isNegated) {}
 
-    static RowFilter of(List<String> where, TableHeader header) throws UsageException {
+    static RowFilter of(List<String> where, Table table) throws UsageException {
         List<Condition> conditions = new ArrayList<>();
         for (String text : where) {
             int equals = text.indexOf('=');
@@ -21,7 +21,7 @@ record RowFilter(List<Condition> conditions) {
             }
             boolean isNegated = text.startsWith("!=", equals - 1);
             String name = text.substring(0, isNegated ? equals - 1 : equals);
-            int column = header.column(name);
+            int column = table.column("--where", name);
             if (!isNegated && conditions.stream().anyMatch(other -> other.column() == column && !other.isNegated())) {
                 throw new UsageException("--where names the column " + SafeText.of(name)
                         + " twice, and a cell has only one value: give --where once for each column");
@@ -37,6 +37,11 @@ record RowFilter(List<Condition> conditions) {
 
     List<Integer> columns() {
         return conditions.stream().map(Condition::column).toList();
+    }
+
+    /** Whether a condition selects values of the column. One that only excludes values does not count. */
+    boolean selects(int column) {
+        return conditions.stream().anyMatch(condition -> condition.column() == column && !condition.isNegated());
     }
 
     /** A row that is too short for a condition meets it. */

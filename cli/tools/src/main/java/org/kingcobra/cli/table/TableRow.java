@@ -1,8 +1,11 @@
 package org.kingcobra.cli.table;
 
+import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import org.kingcobra.bft.internal.text.SafeText;
 
 /**
  * One row of a table.
@@ -12,15 +15,45 @@ import java.util.stream.Collectors;
  * @param defect the error message, if the row does not have the table's columns
  */
 public record TableRow(long line, List<String> cells, Optional<String> defect) {
+    /** As ids, NULL and 1.2E+18 would merge different parties, and 7.0 beside 7 would split one. */
+    private static final Pattern NO_ID = Pattern.compile("|NULL|null|NaN|\\\\N|\\d+\\.0|\\d([.,]\\d+)?[eE]\\+\\d+");
+
     /** The cell, which is empty if the row is too short. */
     public String cell(int column) {
         return column < cells.size() ? cells.get(column) : "";
     }
 
-    /** Several cells with blanks between them, such as a date and a time of day. */
-    public String joined(List<Integer> columns) {
-        return columns.size() == 1
-                ? cell(columns.get(0))
-                : columns.stream().map(this::cell).collect(Collectors.joining(" "));
+    /** @throws IllegalArgumentException if the cell holds no number */
+    public BigDecimal number(int column) {
+        return NumberText.parse(cell(column)).orElseThrow(() -> unexpected(column, NumberText.EXPECTED));
+    }
+
+    /** @throws IllegalArgumentException if the cell holds no whole number that fits a long */
+    public long whole(int column) {
+        try {
+            return number(column).longValueExact();
+        } catch (ArithmeticException e) {
+            throw unexpected(column, "a whole number");
+        }
+    }
+
+    /** @throws IllegalArgumentException if the cell holds no time */
+    public Instant time(int column) {
+        return TimeText.parse(cell(column))
+                .orElseThrow(() -> unexpected(column, TimeText.EXPECTED))
+                .instant();
+    }
+
+    /** @throws IllegalArgumentException if the cell is empty, a null marker, or an id that was stored as a float */
+    public String id(int column) {
+        if (NO_ID.matcher(cell(column)).matches()) {
+            throw unexpected(column, "an id that is neither missing nor a floating-point number");
+        }
+        return cell(column);
+    }
+
+    private IllegalArgumentException unexpected(int column, String expected) {
+        return new IllegalArgumentException(
+                "expected " + expected + " in column " + (column + 1) + ", got " + SafeText.of(cell(column)));
     }
 }

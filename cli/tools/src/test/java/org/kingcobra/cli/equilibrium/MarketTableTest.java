@@ -23,7 +23,6 @@ class MarketTableTest {
             strings = {
                 "{'money':[1,2],'supply':[2,0],'utilities_buyer_by_good':[[0.5,2],[1,0]]}",
                 "buyer,budget,tea,figs/ann,1,0.5,2/bob,2,1,/supply,,2,0",
-                ";tea;figs;Money/ann;0,5;2;1,00 €/bob;1;0;2,00 €/Supply;2;0;",
                 "buyer,good,utility,budget,supply/ann,tea,0.5,1,2/ann,figs,2,1,0/bob,tea,1,2,2"
             })
     void everyLayoutOfAMarketWithASoldOutGoodHasTheSamePrices(String lines) throws IOException {
@@ -44,9 +43,10 @@ class MarketTableTest {
                 "person,budget,tea/ann,1,2|--buyer-column",
                 "buyer,budget,tea/ann,1,2/Total,1,2|--where",
                 "buyer,budget,tea/ann,1,2/ann,1,3|one row for the buyer",
-                "buyer,budget,tea/ann,,2|expected a number in `budget`",
-                "buyer,budget,tea/ann,$1,2/bob,€1,2|one currency",
-                "buyer;budget;tea/ann;1.500;2|--decimal-mark",
+                "buyer,budget,tea/ann,,2|expected a number such as 1234.5 in column 2",
+                "buyer,budget,tea/ann,$1,2/bob,€1,2|expected a number",
+                ",buyer,budget,tea/0,ann,1,2|no name of its own",
+                "buyer,good,utility,budget,stock/ann,tea,1,1,2|the layout is unknown",
                 "buyer,good,utility,budget/ann,tea,1,1/ann,figs,1,2|one budget for each buyer"
             })
     void aDoubtfulTableIsRefused(String lines, String message) throws IOException {

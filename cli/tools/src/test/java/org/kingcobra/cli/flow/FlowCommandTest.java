@@ -51,25 +51,24 @@ class FlowCommandTest {
     }
 
     @Test
-    void badRowsAreReportedAndTheOthersCount() throws IOException {
+    void datesFallIntoWindowsAndPartiesGetTheirNames() throws IOException {
         String table = file(
-                "bank.csv",
-                "\uFEFFDate;From;To;Amount\n1970-01-02;a;\"b;c\";1.50\n1970-01-02;a;b;1.505\n3;a\n4;a;b;-1\n1970-01-03 02:00+01:00;a;b;2\n");
+                "bank.csv", "\uFEFFDate;Payer;Payee;Amount\n1970-01-02;a;\"b;c\";1.50\n1970-01-03 02:00+01:00;a;b;2\n");
         CommandRun run = CommandRun.of(
                 "analyse",
                 "flow",
                 "--json",
                 "--input",
                 table,
+                "--separator=;",
                 "--decimals",
                 "2",
                 "--window",
                 "3600",
                 "--names",
                 file("names.csv", "party,name\na,Ann\n"));
-        assertEquals(1, run.status());
-        assertHas(run, "volume:350,", "inputWarnings:3,", "start:86400,", "start:176400,", "party:b;c,", "party:Ann,");
-        assertTrue(run.err().contains("bank.csv:4: expected 4 cells, got 2"), run.err());
+        assertEquals(0, run.status());
+        assertHas(run, "volume:350,", "start:86400,", "start:176400,", "party:b;c,", "party:Ann,");
     }
 
     @Test
@@ -82,8 +81,7 @@ class FlowCommandTest {
             assertHas(CommandRun.of(export), "9 rows");
             assertEquals(2, CommandRun.of(export).status());
             String readAs =
-                    "kingcobra: read as: payers in `payer`, payees in `payee`, amounts in `amount`, times in `time`"
-                            + (format.equals("csv") ? "\n" : ", Parquet\n");
+                    "kingcobra: read as: payers in `payer`, payees in `payee`, amounts in `amount`, steps in `time`; ignored: `payment`\n";
             assertEquals(
                     new CommandRun(0, expected, readAs), CommandRun.of("analyse", "flow", "--json", "--input", output));
         }
@@ -99,7 +97,7 @@ class FlowCommandTest {
                 "--input",
                 file(
                         "hops.csv",
-                        "payer,payee,amount,batch,coin,position,kind\nm,a,5,1,1,0,MINTED\nb,c,5,2,1,2,TRANSFERRED\n"),
+                        "time,payer,payee,amount,batch,coin,position,kind\n0,m,a,5,1,1,0,MINTED\n1,b,c,5,2,1,2,TRANSFERRED\n"),
                 "--until",
                 "1",
                 "--exchanges",
@@ -138,11 +136,11 @@ class FlowCommandTest {
                         file("a.parquet", "no Parquet at all"),
                         "the Parquet data cannot be decoded",
                         file("b.csv", "x,y\n1,2\n"),
-                        "--columns",
+                        "--payer-column",
                         file("c.csv", ""),
                         "the file is empty",
                         file("d.csv", "a,b,5\n"),
-                        "--columns",
+                        "--payer-column",
                         "absent.csv",
                         "does not exist",
                         EXAMPLE,

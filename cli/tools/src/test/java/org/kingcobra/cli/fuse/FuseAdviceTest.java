@@ -27,27 +27,6 @@ class FuseAdviceTest {
     }
 
     @Test
-    void groupsOfColumnsWithOtherNamesAndValuesAreNotFusedTogether() throws IOException {
-        String header = "round,S1_Temp,S2_Temp,S1_Sound,S2_Sound\n";
-        Path file = Files.writeString(folder.resolve("wide.csv"), header + "1,25,24,0.1,0.5\n2,26,25,0.2,0.4\n");
-        assertTrue(fuse(file, "1", "30").err().contains("`S1_Temp`, `S2_Temp`; `S1_Sound`, `S2_Sound`. Give --value"));
-        Files.writeString(file, header + "1,25,24,25,24\n2,26,25,26,27\n");
-        assertEquals(0, fuse(file, "1", "30").status());
-    }
-
-    @Test
-    void columnsAreRefusedUnlessMostLieNearEachOther() throws IOException {
-        String header = "round,kitchen,hall,attic,cellar\n";
-        Path file = folder.resolve("wide.csv");
-        for (String rows : new String[] {"1,23,27,426,721\n2,24,27,429,714\n", "1,23,23,56,57\n2,24,23,55,57\n"}) {
-            Files.writeString(file, header + rows);
-            assertTrue(fuse(file, "1", "30").err().contains("`attic`, `cellar`. Give --value-column"));
-        }
-        Files.writeString(file, header + "1,23,21,24,57\n2,23,21,24,57\n");
-        assertEquals(0, fuse(file, "1", "30").status());
-    }
-
-    @Test
     void roundsWithoutAQuorumAreCountedAndGetOneHalfWidth() throws IOException {
         String err = fuse(rooms(), "1", "0.5").err();
         assertTrue(err.endsWith("""

@@ -85,9 +85,8 @@ class FuseCommandTest {
                 "1,,1,2",
                 ",a,1,2",
                 "1,a\u0007,1,2",
-                "1,a,\"1,2",
-                "1,a,NaN,2",
-                " ")) {
+                "1,a,\"1,5\",2",
+                "1,a,NaN,2")) {
             CommandRun run = fuse("round,sensor,lo,hi\n" + good + bad + "\n", "--tau", "1");
             assertEquals(ExitCode.FOUND_WRONG, run.status(), bad);
             assertEquals("1,FUSED,0.000000,2.000000,1.000000,", run.lines().get(1), bad);
@@ -103,8 +102,8 @@ class FuseCommandTest {
         String file = folder.resolve("readings.csv").toString();
         assertEquals(
                 List.of(
-                        file + ":3: expected a number, got \"\\u{1b}[31m\"",
-                        file + ":4: expected a number, got \"" + "9".repeat(60) + "\"..."),
+                        file + ":3: expected a number such as 1234.5, got \"\\u{1b}[31m\"",
+                        file + ":4: expected a number such as 1234.5, got \"" + "9".repeat(60) + "\"..."),
                 run.err().lines().skip(1).limit(2).toList());
     }
 

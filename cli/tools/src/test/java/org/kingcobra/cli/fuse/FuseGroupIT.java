@@ -57,11 +57,11 @@ class FuseGroupIT {
     @Test
     void labelsThatStandForSeveralRoundsAndTimesOfTheirOwnGiveTheSameOnBoth() throws IOException {
         Path file = Files.writeString(folder.resolve("readings.csv"), """
-                time;hall;attic;cellar
-                2025-10-26 01:30;20,1;20,2;20,00000000012
-                2025-10-26 02:30;20,0;unknown;19,9
-                2025-10-26 02:30;19,8;19,9;19,7
-                2025-10-26 03:30;19,7;19,8;99
+                time,hall,attic,cellar
+                2025-10-26 01:30,20.1,20.2,20.00000000012
+                2025-10-26 02:30,20.0,,19.9
+                2025-10-26 02:30,19.8,19.9,19.7
+                2025-10-26 03:30,19.7,19.8,99
                 """);
         CommandRun run = sameOnBoth("--input", file.toString(), "--half-width", "0.5", "--tau", "1");
         assertEquals(ExitCode.FOUND_WRONG, run.status());

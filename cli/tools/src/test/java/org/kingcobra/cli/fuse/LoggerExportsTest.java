@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 
@@ -30,28 +30,11 @@ class LoggerExportsTest {
     private Path folder;
 
     @Test
-    void errorCodesNeverOutvoteAWorkingSensor() throws IOException {
-        assertRefused(ERROR_CODES, "--missing=-127,85 ");
-        assertRefused(ERROR_CODES, "--missing=85 ", "--missing", "-127");
+    void declaredErrorCodesNeverOutvoteAWorkingSensor() throws IOException {
         assertEquals(
                 List.of("FUSED:", "FUSED:", "TOO_FEW_READINGS:", "TOO_FEW_READINGS:"),
                 outcomes(fuse(ERROR_CODES, "--missing=-127,85")));
-        assertEquals(
-                "FUSED:z",
-                outcomes(fuse(ERROR_CODES, "--missing=-127", "--valid=85")).get(3));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"-9999", "-999.0", "-7999", "6553.5", "3276.699951171875", "999.9", "-99.9", "65535"})
-    void theCodesOfOtherLoggersAreNoticed(String code) throws IOException {
-        String file = "round,a,b,c\n1,20,20,20\n2," + code + "," + code + ",20\n";
-        assertRefused(file, "--missing=");
-        assertEquals(List.of("FUSED:", "TOO_FEW_READINGS:"), outcomes(fuse(file, "--missing=" + code)));
-    }
-
-    @Test
-    void aCodeAmongSimilarReadingsIsAReading() throws IOException {
-        assertEquals(List.of("FUSED:", "FUSED:"), outcomes(fuse("round,a,b,c\n1,84,84,84\n2,85,85,85\n")));
+        assertEquals("FUSED:z", outcomes(fuse(ERROR_CODES, "--missing=-127")).get(3));
     }
 
     @Test
@@ -114,65 +97,27 @@ class LoggerExportsTest {
     }
 
     @Test
-    void aColumnThatIsEmptyInTheFirstRowsIsASensorToo() throws IOException {
-        StringBuilder file = new StringBuilder("round,a,b,c,late\n");
-        for (int round = 1; round <= 600; round++) {
-            file.append(round + ",20,20,20," + (round < 600 ? "" : "30") + "\n");
-        }
-        assertEquals("FUSED:late", outcomes(fuse(file.toString())).get(599));
+    void twoUnitsNeverMeetInOneRound() throws IOException {
+        String file = "round,sensor,value,unit\n1,a,20,C\n1,b,68,F\n1,c,68,F\n1,d,68,F\n";
+        assertRefused(file, "--where unit=VALUE");
+        assertEquals(List.of("FUSED:"), outcomes(fuse(file, "--where", "unit=F")));
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                """
-                "TOA5","Field","CR1000","77","CR1000.Std.32","CPU:soil.CR1","123"
-                "TIMESTAMP","RECORD","BattV","T(1)","T(2)","T(3)","T(4)"
-                "TS","RN","Volts","Deg C","Deg C","Deg C","Deg C"
-                "","","Min","Avg","Avg","Avg","Avg"
-                "2025-05-01 10:00:00",0,12.9,20,20,20,"NAN"
-                "2025-05-01 10:10:00",1,12.9,20,20,20,20
-                """,
-                """
-                "Plot Title: Shed"
-                "#","Date Time, GMT+01:00","Temp, °C (SEN S/N: 1)","Temp, °C (SEN S/N: 2)","Temp, °C (SEN S/N: 3)","RH, % (SEN S/N: 4)","Stopped"
-                1,05/01/25 10:00:00 AM,20.000,20.000,20.000,61.2,
-                2,05/01/25 10:10:00 AM,20.000,20.000,20.000,61.4,
-                """,
-                """
-                Time;T1;T2;T3;U
-                ;[°C];[°C];[°C];[V]
-                01.05.2025 10:00;20,0;20,0;20,0;3,3
-                01.05.2025 10:10;20,0;20,0;20,0;3,3
-                """,
-                "# time a b c\n1746093600 20 20 20\n1746094200   20  20 20\n",
-                "time,0,1,2\n2025-05-01 10:00:00,20,20,20\n2025-05-01 10:10:00,20,20,20\n",
-                "created_at,entry_id,field1,field2,field3\n2025-05-01 10:00:00 UTC,1,20,20,20\n2025-05-01 10:10:00 UTC,2,20,20,20\n",
-                "Logger started\n2025-05-01 10:00,20,20,20\n2025-05-01 10:10,20,20,20\n"
-            })
-    void countersAndOtherQuantitiesAreNoSensors(String file) throws IOException {
-        CommandRun run = fuse(file);
-        assertEquals(List.of("FUSED:", "FUSED:"), outcomes(run));
-        assertTrue(run.out().endsWith(",19.500000,20.500000,20.000000,\n"), run::toString);
-    }
-
-    @Test
-    void twoUnitsNeverMeetInOneRound() throws IOException {
-        String file = "round,sensor,value,unit\n1,a,20,C\n1,b,68,F\n1,c,68,F\n1,d,68,F\n";
-        assertRefused(file, "--where unit=C");
-        assertEquals(List.of("FUSED:"), outcomes(fuse(file, "--where", "unit=F")));
-        assertRefused("round,a (°C),b (°C),c (°F),d (°F)\n1,20,20,68,68\n", "--value-column");
-    }
-
-    @Test
-    void anOpenDecimalMarkOrDateOrderIsAskedFor() throws IOException {
-        String pressures = "round;a;b;c\n1;1,013;1,013;1,013\n";
-        assertRefused(pressures, "--decimal-mark");
-        assertTrue(fuse(pressures, "--decimal-mark", "comma").out().contains(",1.013000,"));
-        assertTrue(fuse(pressures, "--decimal-mark", "point").out().contains(",1013.000000,"));
-        String days = "time,a,b,c\n01/02/2025 10:00,1,1,1\n";
-        assertRefused(days, "--date-order", "--every", "1h");
-        assertTrue(fuse(days, "--every", "1h", "--date-order", "mdy").out().contains("2025-01-02T10:00,"));
+    @CsvSource(delimiter = '|', textBlock = """
+            at,a,b,c/1,1,1,1                  | found `at`, `a`, `b`, `c`; specify it with --round-column or --time-column
+            time,a,b,c/01.02.2025 10:00,1,1,1 | ISO 8601
+            time,a,b,c/1767225600000,1,1,1    | or Unix seconds
+            time,a,b,c/9999-12-31,1,1,1       | expected a time
+            time,a,b,c/2026-01-01,1,5,1,5,1,5 | expected 4 cells, got 7
+            round,a,b,c/1,"1,5","1,5",21 °C   | a number such as 1234.5
+            ,round,a,b,c/0,1,1,1,1            | no name of its own
+            round,a,b,b/1,1,1,1               | no name of its own
+            round,mote,floor,value/1,7,1,20   | --sensor-column
+            round,sensor,heat,damp/1,a,20,55  | --value-column
+            """)
+    void aTableThatWouldNeedAGuessIsRefused(String lines, String reason) throws IOException {
+        assertRefused(lines.replace('/', '\n'), reason);
     }
 
     private static List<String> outcomes(CommandRun run) {

@@ -20,7 +20,9 @@ import org.kingcobra.cli.table.TableOptions;
 
 class ProgressPrinterTest {
     private static final ReadingsFile.Wanted NOTHING_SPECIAL = new ReadingsFile.Wanted(
-            new ColumnGuess.Wanted(List.of(), Optional.empty(), List.of()), Optional.empty(), List.of(), List.of());
+            new ReadingColumns.Names(Optional.empty(), Optional.empty(), Optional.empty(), List.of()),
+            Optional.empty(),
+            List.of());
 
     private final StringWriter err = new StringWriter();
     private final AtomicLong nanos = new AtomicLong();

@@ -7,7 +7,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,19 +15,17 @@ import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 
-/** Tables as programs write them: each gives useful output with no more options than the messages propose. */
+/** The layouts of a table of readings. Each gives useful output with no more options than the messages propose. */
 class ReadingFormatsTest {
-    private static final String HOME_ASSISTANT = """
-            entity_id,state,last_changed
+    private static final String HISTORY = """
+            sensor,state,time
             sensor.hall_temperature,21.3,2025-08-31T22:00:00.000Z
             sensor.kitchen_temperature,21.299999237060547,2025-08-31T22:00:00.000Z
             sensor.attic_temperature,21.4,2025-08-31T22:00:00.000Z
-            sensor.cellar_temperature,unavailable,2025-08-31T22:00:00.000Z
+            sensor.cellar_temperature,NaN,2025-08-31T22:00:00.000Z
             sensor.hall_temperature,21.2,2025-08-31T23:00:00.000Z
             sensor.kitchen_temperature,21.200000762939453,2025-08-31T23:00:00.000Z
             sensor.attic_temperature,21.3,2025-08-31T23:00:00.000Z
@@ -39,18 +36,18 @@ class ReadingFormatsTest {
     private Path folder;
 
     @Test
-    void aHistoryOfHomeAssistantNeedsOnlyTheProposedOptions() throws IOException {
-        CommandRun first = fuse(HOME_ASSISTANT);
+    void aHistoryNeedsOnlyTheProposedOptions() throws IOException {
+        CommandRun first = fuse(HISTORY);
         assertEquals(ExitCode.USAGE, first.status());
         assertEquals("", first.out());
         assertEquals(
                 List.of(
-                        "kingcobra: read as: times in `last_changed`, sensors in `entity_id`, values in `state`",
+                        "kingcobra: read as: times in `time`, sensors in `sensor`, values in `state`",
                         "kingcobra: an option is missing: expected --tau, how many sensors may be faulty, and --half-width, how far an honest"
                                 + " sensor may be from the truth; to begin with, try --tau 1 --half-width 0.1"),
                 first.err().lines().toList());
         assertFused(
-                fuseAsProposed(HOME_ASSISTANT),
+                fuseAsProposed(HISTORY),
                 "2025-08-31T22:00:00.000Z,FUSED,21.300000,21.400000,21.350000,",
                 "2025-08-31T23:00:00.000Z,FUSED,21.100000,21.300000,21.200000,");
     }
@@ -58,7 +55,7 @@ class ReadingFormatsTest {
     @Test
     void sensorsThatReportAtTimesOfTheirOwnMeetInIntervals() throws IOException {
         String file = """
-                entity_id,state,last_changed
+                sensor,state,time
                 sensor.hall,21.3,2025-08-31T22:00:00.000Z
                 sensor.hall,21.4,2025-08-31T22:07:12.512Z
                 sensor.attic,21.2,2025-08-31T22:01:09.031Z
@@ -110,7 +107,7 @@ class ReadingFormatsTest {
                 2025-08-31T22:00Z,b,20
                 2025-08-31T22:05Z,a,20.1
                 2025-08-31T22:10Z,a,20.2
-                2025-08-31T22:10Z,b,unavailable
+                2025-08-31T22:10Z,b,NaN
                 2025-08-31T22:15Z,a,20.3
                 """;
         CommandRun run = fuse(file, "--tau", "0", "--half-width", "1", "--every", "5m", "--hold", "1h");
@@ -119,39 +116,6 @@ class ReadingFormatsTest {
                 run.lines().stream().skip(1).map(line -> line.split(",", -1)[1]).toList());
         CommandRun shortly = fuse(file, "--tau", "0", "--half-width", "1", "--every", "5m", "--hold", "4m");
         assertTrue(shortly.lines().get(2).startsWith("2025-08-31T22:05Z,TOO_FEW"), shortly.out());
-    }
-
-    @Test
-    void spreadsheetsInGermanWriteCommasAndSemicolonsAndEmptyRows() throws IOException {
-        String file = "round;sensor;value\r\n1;a;21,5\r\n1;b;21,6\r\n1;c;1.021,4\r\n;;\r\n1;d;21,4;;\r\n";
-        CommandRun run = fuseAsProposed(file);
-        assertTrue(run.err().contains("values in `value`, separator ;, decimal comma\n"), run.err());
-        assertFused(run, "1,FUSED,21.300000,21.700000,21.500000,c");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-8", "windows-1252"})
-    void umlautsAreReadInEveryEncodingOfSpreadsheets(String charset) throws IOException {
-        String mark = charset.startsWith("UTF") ? "\uFEFF" : "";
-        byte[] bytes = (mark
-                        + "Zeit\tFühler\tWert\n26.10.2025 14:00\tKüche, links\t1\n26.10.2025 14:00\t\"Flur \"\"2\"\"\"\t9\n"
-                        + "26.10.2025 14:00\tBad\t1\n")
-                .getBytes(Charset.forName(charset));
-        Path file = Files.write(folder.resolve("excel.txt"), bytes);
-        CommandRun run = CommandRun.of(
-                "analyse",
-                "fuse",
-                "--local",
-                "--input",
-                file.toString(),
-                "--tau",
-                "1",
-                "--half-width",
-                "0.5",
-                "--json");
-        assertEquals(ExitCode.OK, run.status(), run.err());
-        assertTrue(run.err().contains("times in `Zeit`, sensors in `Fühler`, values in `Wert`, tabs"), run.err());
-        assertTrue(run.out().endsWith("\"accused\":[\"Flur \\\"2\\\"\"]}\n"), run.out());
     }
 
     @Test
@@ -209,17 +173,16 @@ class ReadingFormatsTest {
     @Test
     void aColumnForEachSensorIsARoundALine() throws IOException {
         String file = """
-                Time;Hall;Attic;Cellar;Humidity
-                2025-08-31 22:00:00;21,3 °C;21,4 °C;21,2 °C;55 %
-                2025-08-31 22:05:00;21,4 °C;;99,0 °C;56 %
-                2025-08-31 22:10:00;21,4 °C;21,3 °C;21,4 °C;54 %
+                Time,Hall,Attic,Cellar
+                2025-08-31 22:00:00,21.3,21.4,21.2
+                2025-08-31 22:05:00,21.4,,99.0
+                2025-08-31 22:10:00,21.4,21.3,21.4
                 """;
         CommandRun run = fuse(file, "--tau", "1", "--half-width", "0.5");
         assertTrue(
                 run.err()
                         .startsWith(
-                                "kingcobra: read as: times in `Time`, a sensor in each of `Hall`, `Attic`, `Cellar`,"
-                                        + " separator ;, decimal comma, unit °C\n"),
+                                "kingcobra: read as: times in `Time`, a sensor in each of `Hall`, `Attic`, `Cellar`\n"),
                 run.err());
         assertEquals(
                 List.of("FUSED", "NO_QUORUM", "FUSED"),
@@ -247,62 +210,30 @@ class ReadingFormatsTest {
 
     @Test
     void someOfTheSensorsCanBeChosen() throws IOException {
-        String file = HOME_ASSISTANT + "binary_sensor.door,on,2025-08-31T23:00:00.000Z\n"
+        String file = HISTORY + "binary_sensor.door,on,2025-08-31T23:00:00.000Z\n"
                 + "sensor.hall_humidity,55,2025-08-31T23:00:00.000Z\n";
         CommandRun all = fuse(file, "--tau", "1", "--half-width", "0.1");
         assertEquals(ExitCode.FOUND_WRONG, all.status());
         assertTrue(all.err().contains("kingcobra: no readings of `binary_sensor.door`, "), all.err());
-        CommandRun some = fuse(file, "--tau", "1", "--half-width", "0.1", "--where", "entity_id=sensor.*_temperature");
-        assertEquals(fuse(HOME_ASSISTANT, "--tau", "1", "--half-width", "0.1"), some);
+        CommandRun some = fuse(file, "--tau", "1", "--half-width", "0.1", "--where", "sensor=sensor.*_temperature");
+        assertEquals(fuse(HISTORY, "--tau", "1", "--half-width", "0.1"), some);
     }
 
     @Test
     void timesSince1970AreTimes() throws IOException {
         CommandRun run = fuse(
-                "1756677600,hall,21\n1756677601.5,attic,21\n1756677660,hall,21\n1756677660,attic,21\n",
+                "ts,sensor,value\n1756677600,hall,21\n1756677601.5,attic,21\n1756677660,hall,21\n1756677660,attic,21\n",
                 "--tau",
                 "0",
                 "--half-width",
                 "0.5",
+                "--time-column=ts",
                 "--every",
                 "1m");
         assertFused(
                 run,
                 "2025-08-31T22:00Z,FUSED,20.500000,21.500000,21.000000,",
                 "2025-08-31T22:01Z,FUSED,20.500000,21.500000,21.000000,");
-    }
-
-    @Test
-    void dateAndTimeMayStandInTwoColumnsAndAHeaderMayBeMissing() throws IOException {
-        CommandRun run = fuse("""
-                31.08.2025;22:00;a;1
-                31.08.2025;22:00;b;1
-                31.08.2025;23:00;a;2
-                31.08.2025;23:00;b;2
-                """, "--tau", "0", "--half-width", "1");
-        assertTrue(run.err().contains("times in `1`, `2`, sensors in `3`, values in `4`"), run.err());
-        assertFused(
-                run,
-                "31.08.2025 22:00,FUSED,0.000000,2.000000,1.000000,",
-                "31.08.2025 23:00,FUSED,1.000000,3.000000,2.000000,");
-    }
-
-    @Test
-    void tablesOfInfluxHaveCommentsAndColumnsOfTheirOwn() throws IOException {
-        CommandRun run = fuse("""
-                #group,false,false,true,false,false,true,true
-                #datatype,string,long,dateTime:RFC3339,dateTime:RFC3339,double,string,string
-                #default,_result,,,,,,
-                ,result,table,_start,_time,_value,_field,room
-                ,,0,2025-08-31T00:00:00Z,2025-08-31T22:00:00Z,21.3,temperature,hall
-                ,,1,2025-08-31T00:00:00Z,2025-08-31T22:00:00Z,21.4,temperature,attic
-
-                #group,false,false,true,false,false,true,true
-                ,result,table,_start,_time,_value,_field,room
-                ,,2,2025-08-31T00:00:00Z,2025-08-31T22:00:00Z,21.2,temperature,cellar
-                """, "--tau", "1", "--half-width", "0.1");
-        assertTrue(run.err().contains("times in `_time`, sensors in `room`, values in `_value`"), run.err());
-        assertFused(run, "2025-08-31T22:00:00Z,FUSED,21.200000,21.400000,21.300000,");
     }
 
     @Test
@@ -324,42 +255,25 @@ class ReadingFormatsTest {
     void standardInputIsReadLikeAFile() throws IOException {
         InputStream before = System.in;
         try {
-            System.setIn(new ByteArrayInputStream(HOME_ASSISTANT.getBytes(StandardCharsets.UTF_8)));
+            System.setIn(new ByteArrayInputStream(HISTORY.getBytes(StandardCharsets.UTF_8)));
             CommandRun run =
                     CommandRun.of("analyse", "fuse", "--input", "-", "--local", "--tau", "1", "--half-width", "0.1");
-            assertEquals(fuse(HOME_ASSISTANT, "--tau", "1", "--half-width", "0.1"), run);
+            assertEquals(fuse(HISTORY, "--tau", "1", "--half-width", "0.1"), run);
         } finally {
             System.setIn(before);
         }
     }
 
     @Test
-    void packedTablesAreReadAndWorkbooksAreNamed() throws IOException {
+    void packedTablesAreRead() throws IOException {
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
-            gzip.write(HOME_ASSISTANT.getBytes(StandardCharsets.UTF_8));
+            gzip.write(HISTORY.getBytes(StandardCharsets.UTF_8));
         }
         Path file = Files.write(folder.resolve("history.csv.gz"), packed.toByteArray());
         CommandRun run = CommandRun.of(
                 "analyse", "fuse", "--input", file.toString(), "--local", "--tau", "1", "--half-width", "0.1");
-        assertEquals(fuse(HOME_ASSISTANT, "--tau", "1", "--half-width", "0.1"), run);
-
-        CommandRun workbook = fuse("PK\u0003\u0004 and so on", "--tau", "1");
-        assertEquals(ExitCode.USAGE, workbook.status());
-        assertTrue(workbook.err().endsWith("it is a workbook or an archive; save the sheet as CSV\n"), workbook.err());
-    }
-
-    @Test
-    void anAmbiguityIsRefusedWithTheOptionThatResolvesIt() throws IOException {
-        CommandRun run = fuse("""
-                time,room,floor,temperature,humidity
-                2025-08-31 22:00,hall,ground,21,55
-                2025-08-31 22:00,attic,top,22,54
-                """, "--tau", "0", "--half-width", "1");
-        assertEquals(ExitCode.USAGE, run.status());
-        assertTrue(
-                run.err().contains("give --sensor-column NAME for the sensor of each reading, one of `room`, `floor`"),
-                run.err());
+        assertEquals(fuse(HISTORY, "--tau", "1", "--half-width", "0.1"), run);
     }
 
     /** Runs with the options that the message proposes. */

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 
@@ -44,7 +46,7 @@ class MeritCommandTest {
 
     @Test
     void jsonListsTheMembersByMeritAndExplainsOne() throws IOException {
-        Path file = file("source,target,weight\na,b,2\nb,c,-6\n");
+        Path file = file("rater,ratee,rating\na,b,2\nb,c,-6\n");
         assertEquals("""
                 {"schema":"kingcobra.merit","version":1,"seeds":["a"],"members":[\
                 {"id":"b","merit":0.75,"trust":2.0,"blame":0.0,"praise":2.0,"seed":false,"ring":false},\
@@ -59,8 +61,8 @@ class MeritCommandTest {
     }
 
     @Test
-    void aTableWithoutNamesIsReadInTheDefaultOrderAndFadesUntilTheGivenTime() throws IOException {
-        Path file = file("1,2,8,1289241911.72836\n1,3,4,1289241941.53378\n");
+    void aRatingFadesUntilTheGivenTime() throws IOException {
+        Path file = file("rater,ratee,rating,time\n1,2,8,1289241911.72836\n1,3,4,1289241941.53378\n");
         assertTrue(merit(file, "1", "--explain", "2").out().contains("Trust is 8.000"));
         assertTrue(
                 merit(file, "1", "--explain", "2", "--at", "2011-01-10").out().contains("Trust is 2.000"));
@@ -92,15 +94,20 @@ class MeritCommandTest {
                 .contains("--time-column"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a,c,11,2026-01-01", "a,c,\"1,5\",2026-01-01", "a,c,1,1767225600000", "a,,1,2026-01-01"})
+    void aMalformedRowRefusesTheTable(String row) throws IOException {
+        CommandRun run = merit(file("rater,ratee,rating,time\na,b,2,2026-01-01\n" + row), "a");
+        assertEquals(new CommandRun(ExitCode.USAGE, "", run.err()), run);
+        assertTrue(run.err().contains("ratings.csv:3: expected "), run.err());
+    }
+
     @Test
-    void aMalformedLineIsReportedAndLeftOut() throws IOException {
-        CommandRun run =
-                merit(file("rater,ratee,rating,time\na,b,2,1\na,c,11,2\na,d,good,3\na,e,1,soon\na,,1,4\n"), "a");
-        assertEquals(ExitCode.FOUND_WRONG, run.status());
-        assertTrue(run.out().startsWith("2 members"), run.out());
-        assertTrue(run.err().contains("line 3 is left out: expected a rating from -10 to 10, got \"11\""));
-        assertEquals(
-                4, run.err().lines().filter(line -> line.contains("left out")).count());
+    void timesUnderAnotherNameAreNotOverlooked() throws IOException {
+        Path file = file("rater,ratee,rating,timestamp\na,b,2,2026-01-01\n");
+        assertEquals(ExitCode.USAGE, merit(file, "a").status());
+        assertEquals(ExitCode.OK, merit(file, "a", "--time-column=timestamp").status());
+        assertEquals(ExitCode.OK, merit(file, "a", "--half-life=never").status());
     }
 
     @Test

@@ -78,9 +78,10 @@ class ParquetTwinsIT {
     }
 
     private static CommandRun flow(Path file, String... options) {
-        return CommandRun.of(
-                Stream.concat(Stream.of("analyse", "flow", "--json", "--input", file.toString()), Stream.of(options))
-                        .toArray(String[]::new));
+        return CommandRun.of(Stream.concat(
+                        Stream.of("analyse", "flow", "--json", "--decimals=2", "--input", file.toString()),
+                        Stream.of(options))
+                .toArray(String[]::new));
     }
 
     @ParameterizedTest
@@ -146,13 +147,22 @@ class ParquetTwinsIT {
     }
 
     @Test
+    void theConversionInTheGuideTurnsAStatementIntoPayments() throws IOException, SQLException {
+        String page = Files.readString(Path.of("../../docs/how-to/analyse-money.md"));
+        Files.writeString(folder.resolve("bank.csv"), page.replaceFirst("(?s).*```csv\n(.*?)```.*", "$1"));
+        execute(page.replaceFirst("(?s).*```sql\n(.*?)```.*", "$1").replace("'bank.", "'" + folder + "/bank."));
+        CommandRun run = flow(folder.resolve("bank.parquet"), "--from=2026-03-01", "--until=2026-04-01");
+        assertTrue(run.out().contains("\"party\":\"me\",\"inflow\":210000,\"outflow\":4525,"), run::toString);
+    }
+
+    @Test
     void aNestedColumnIsRefusedOnlyIfItIsChosen() throws SQLException {
         String parties = "select 'a' as payer, 'b' as payee, ";
         Path unasked = write(
                 parties + "10 as amount, map {'k': 1} as tags, [1, 2] as list, interval 1 day as term",
                 "unasked.parquet",
                 "format parquet");
-        assertTrue(flow(unasked).out().contains("\"volume\":10,"));
+        assertTrue(flow(unasked).out().contains("\"volume\":1000,"));
         for (String name : List.of("amount", "money")) {
             CommandRun run =
                     flow(write(parties + "{value: 10, fee: 1} as " + name, "struct.parquet", "format parquet"));
@@ -165,7 +175,7 @@ class ParquetTwinsIT {
     void anIdThatLostDigitsAsADoubleIsNoParty() throws SQLException {
         String query = "select 1000000000000000001::hugeint + i as payer, 'b' as payee, 1 as amount from range(2) t(i)";
         CommandRun run = flow(write(query, "ids.parquet", "format parquet"));
-        assertTrue(run.status() == ExitCode.FOUND_WRONG && run.err().contains("lost digits"), run::toString);
+        assertTrue(run.status() == ExitCode.USAGE && run.err().contains("floating-point"), run::toString);
     }
 
     @Test

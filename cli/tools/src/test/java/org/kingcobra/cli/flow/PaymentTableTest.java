@@ -1,0 +1,116 @@
+package org.kingcobra.cli.flow;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.common.base.Splitter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.ExitCode;
+
+/** In the tables of these tests, a slash ends a line. */
+class PaymentTableTest {
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            From;To;Sum/a;b;1.5/a;b;0 | --separator=; --payer-column=from --payee-column=to --amount-column=sum --decimals=2 | payments:1,volume:150,
+            payer,payee,amount/a,b,1.000000000000000001              | --decimals=18      | volume:1000000000000000001,
+            payer,payee,amount/a,b,1                                 | --decimals=2       | unit:0.01,
+            payer,payee,amount,currency/a,b,1,EUR/a,b,2,JPY          | --where=currency=JPY | volume:2,
+            payer,payee,amount,currency/a,b,1,EUR/a,b,2,JPY          | --where=currency=* | volume:3,
+            payer,payee,amount/a,b,-1/a,b,2                          | --where=amount!=-* | volume:2,
+            payer,payee,amount,time/a,b,1,1767225599.9/a,b,2,2026-01-01 | --from=2026-01-01 | volume:2,
+            payer,payee,amount,step/a,b,1,1/a,b,2,20260101           | --time-column=step --from=2 | volume:2,
+            """)
+    void optionsChooseTheColumnsRowsAndUnit(String table, String options, String expected) throws IOException {
+        CommandRun run = flow(table, options);
+        assertEquals(ExitCode.OK, run.status(), run::toString);
+        FlowCommandTest.assertHas(run, expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            from,to,amount/a,b,1                            | found `from`, `to`, `amount`; specify it with --payer-column
+            payer;payee;amount/a;b;1                        | give --separator
+            payer,payee,amount,amount/a,b,1,2               | are named `amount`
+            payer,payee,amount/a,b,1/a,b,"1,500"            | :3: expected a number such as 1234.5 in column 3
+            payer,payee,amount/a,b,1,5                      | :2: expected 3 cells, got 4
+            payer,payee,amount/a,b,1.5                      | raise --decimals
+            payer,payee,amount/a,b,-5                       | -5 is negative
+            payer,payee,amount/a,b,1e19                     | use a larger unit
+            payer,payee,amount/Total,,15                    | expected an id
+            payer,payee,amount/a,NULL,1                     | expected an id
+            payer,payee,amount/7,8.0,1                      | expected an id
+            payer,payee,amount,time/a,b,1,1767225600000     | or Unix seconds
+            payer,payee,amount,time/a,b,1,2026-01-01/a,b,1,7 | or Unix seconds
+            payer,payee,amount,date/a,b,1,01.02.2026        | ISO 8601
+            payer,payee,amount,date/a,b,1,20260201          | ISO 8601
+            payer,payee,amount,date/a,b,1,1969-12-31        | from 1970 on
+            payer,payee,amount,Currency/a,b,1,EUR/a,b,1,JPY | --where currency=VALUE
+            payer,payee,amount,status/a,b,1,/a,b,1,failed   | --where status=VALUE
+            """)
+    void aTableThatWouldNeedAGuessIsRefused(String table, String reason) throws IOException {
+        assertRefused(flow(table, ""), reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            payer,payee,amount,at/a,b,1,2026-01-01   | --window=60          | specify it with --time-column
+            payer,payee,amount,time/a,b,1,7          | --from=2026-01-01    | has no dates
+            payer,payee,amount,time/a,b,1,2026-01-01 | --from=2026          | give a date
+            payer,payee,amount,time/a,b,1,2026-01-01 | --from=1767225600000 | give a date
+            payer,payee,amount/a,b,1                 | --payee-column=payer | two roles
+            payer,payee,amount/a,b,1                 | --where=payer=c      | no row matches
+            payer,payee,amount/a,b,1/Acme, Inc,b,9   | --where=payee=b      | expected 3 cells
+            tea:buy:#ff1f984d-ab18-4e69-9a3b-85ddd3c2cce7:10 - b,s - (b,s)# | --where=payer=b | need a table
+            """)
+    void anOptionThatDoesNotFitTheInputIsRefused(String table, String option, String reason) throws IOException {
+        assertRefused(flow(table, option), reason);
+    }
+
+    @Test
+    void theIgnoredColumnsAreListed() throws IOException {
+        assertTrue(flow("payer,payee,amount,ccy/a,b,1,EUR", "").err().endsWith("no times; ignored: `ccy`\n"));
+    }
+
+    @Test
+    void realRatingsAreEdges() throws IOException {
+        Path ratings = Path.of("../../../shared/data/otc-ratings.csv");
+        assumeTrue(Files.exists(ratings), "real data is not here: " + ratings);
+        List<String> rows = Files.readAllLines(ratings).subList(0, 2_001);
+        long positive = rows.stream()
+                .skip(1)
+                .mapToLong(row -> Math.max(0, Long.parseLong(row.split(",", -1)[2])))
+                .sum();
+        String options =
+                "--payer-column=rater --payee-column=ratee --amount-column=rating --where=rating!=-* --from=2010-01-01";
+        FlowCommandTest.assertHas(flow(String.join("/", rows), options), "volume:" + positive + ",");
+    }
+
+    private static void assertRefused(CommandRun run, String reason) {
+        assertTrue(
+                run.status() == ExitCode.USAGE
+                        && run.out().isEmpty()
+                        && run.err().contains(reason),
+                run::toString);
+    }
+
+    private CommandRun flow(String table, String options) throws IOException {
+        Path input = Files.writeString(folder.resolve("table.csv"), table.replace('/', '\n'));
+        return CommandRun.of(Stream.concat(
+                        Stream.of("analyse", "flow", "--json", "--input=" + input),
+                        Splitter.on(' ').omitEmptyStrings().splitToStream(options))
+                .toArray(String[]::new));
+    }
+}
