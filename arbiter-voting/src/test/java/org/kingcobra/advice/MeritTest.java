@@ -125,6 +125,18 @@ class MeritTest {
     }
 
     @Test
+    void manyKeysBehindOneCitationPraiseAndBlameNoMoreThanItAllows() {
+        cite("seed", "entry", 1);
+        for (int key = 0; key < 20; key++) {
+            cite("entry", "key" + key, 10);
+            cite("key" + key, "cheat", 10);
+            cite("key" + key, "victim", -10);
+        }
+        assertEquals(1, explain("cheat").score().trust(), 1e-9);
+        assertEquals(1, explain("victim").score().blame(), 1e-9);
+    }
+
+    @Test
     void theOrderOfCitationsChangesNoScore() {
         Random random = new Random(1);
         for (int time = 0; time < 400; time++) {

@@ -65,6 +65,12 @@ class PanelTest {
         }
     }
 
+    /** Two or three of three votes are wrong with the probability 3 * 0.1 * 0.1 * 0.9 + 0.1 * 0.1 * 0.1. */
+    @Test
+    void withoutCorruptArbitersTheErrorIsBinomial() {
+        assertEquals(Rational.of(28, 1_000), new PanelAssumptions(0, 100).error(39, 3));
+    }
+
     @Test
     void arbiterThatLeavesCannotSteerTheLot() {
         List<ClientId> roll = roll(20);

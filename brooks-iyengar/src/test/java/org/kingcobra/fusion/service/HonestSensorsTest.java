@@ -14,6 +14,7 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -135,6 +136,20 @@ class HonestSensorsTest {
                 readings.get(sensor).add(new Reading(round, lo, lo + WIDTH));
             }
         }
+    }
+
+    @Test
+    void aSensorInAWarmerRoomDriftsAndOnlyOneThatBreaksTheContractIsConvicted() {
+        Interval common = new Interval(0, WIDTH);
+        Map<Integer, Interval> readings = new TreeMap<>(
+                Map.of(1, common, 2, common, 3, common, 4, new Interval(90, 190), 5, new Interval(500, 600)));
+        FusionRig rig = FusionRig.of(rules(5, 2).with(ReadingLimits.ANY));
+        replay(Collections.nCopies(16, readings), rig);
+        assertTrue(rig.published().stream()
+                .anyMatch(round -> round.watch().drifting().contains(3)));
+        assertEquals(
+                List.of(rig.config().rules().sensors().get(4).id()),
+                rig.accused.stream().map(accused -> accused.sensor()).toList());
     }
 
     /** 144 rounds of 50 thermometers in one laboratory, in hundredths of a degree. */

@@ -361,9 +361,13 @@ public final class MqttBridgeIT {
         });
     }
 
+    /** The first of 50 thermometers is 30 degrees off. */
     @Test
-    void realThermometersFuseAsOfflineDespiteLossAndAnOutageOfTheBroker() throws IOException, UsageException {
-        replay(thermometers("intel-lab-temperature.csv").subList(0, 24), broker("allow_anonymous true"), embedded());
+    void thermometersFuseAsOfflineDespiteLossAndAnOutageOfTheBroker() throws IOException, UsageException {
+        List<List<String>> lines = IntStream.range(0, 8 * 50)
+                .mapToObj(i -> List.of("r" + i / 50, "s" + i % 50, (i % 50 == 0 ? "50." : "20.") + i % 7))
+                .toList();
+        replay(Lists.partition(lines, 50), broker("allow_anonymous true"), embedded());
     }
 
     @ParameterizedTest

@@ -125,6 +125,21 @@ class EquilibriumCommandTest {
     }
 
     @Test
+    void theObjectiveWeighsTheLogarithmOfEachUtilityByItsBudget(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("markets.json"), """
+                {"cases": [{"money": [5], "utilities_buyer_by_good": [[2]]},
+                           {"money": [1, 2], "utilities_buyer_by_good": [[1, 0], [3, 1]]}]}""");
+        ToDoubleFunction<String> second = at(
+                numbers(CommandRun.of("analyse", "equilibrium", "--json", "--input=" + file)
+                        .out()),
+                1);
+        assertEquals(2.25, second.applyAsDouble("prices/0"), 1e-9);
+        assertEquals(4.0 / 9, second.applyAsDouble("allocation_sparse/0/2"), 1e-9);
+        assertEquals(8.0 / 3, second.applyAsDouble("utilities/1"), 1e-9);
+        assertEquals(Math.log(4.0 / 9) + 2 * Math.log(8.0 / 3), second.applyAsDouble("objective"), 1e-9);
+    }
+
+    @Test
     void sparseAndDenseDecimalsGiveTheSameExactFractions(@TempDir Path folder) throws IOException {
         CommandRun sparse = run(
                 folder, "{'money':[0.1,0.2],'supply':[1,2,1],'utilities_sparse':[[1,1,1],[0,0,1],[1,0,5]],'suply':1}");

@@ -56,6 +56,15 @@ class HalfWidthAdviceTest {
         }
     }
 
+    /** Seven rooms differ by a degree each. Two sensors in the middle then side with the coldest. */
+    @Test
+    void colludingSensorsFrameHonestOnesOnlyBelowTheAdvisedHalfWidth() throws IOException {
+        HalfWidth advised = new Recording(8, 7, 2, (round, sensor) -> 20 + sensor).advised(folder);
+        Recording attacked = new Recording(8, 7, 2, (round, sensor) -> sensor == 2 || sensor == 3 ? 20 : 20 + sensor);
+        assertEquals(List.of(5, 6), attacked.replay(HalfWidth.parse("2")).alarmed());
+        assertEquals(List.of(), attacked.replay(advised).alarmed());
+    }
+
     @Test
     void aDeadSensorDoesNotWidenTheAdviceWhileAnotherIsSilent() throws IOException {
         Recording faulty = thermometers()

@@ -71,6 +71,12 @@ class LegacyCommandsTest {
     }
 
     @Test
+    void aRepeatedMessageIsAHarmlessDuplicateWhateverFollowsItsEnd() throws IOException {
+        write("q", record("REQUEST#a#1:2#one $$\n") + record("REQUEST#a#1:2#one $$\n\0garbage"));
+        prints(run("import-queue /q"), 0, "duplicates: 1\n", "duplicate of REQUEST#a#1:2");
+    }
+
+    @Test
     void aQueueIsCleanedAndEveryRefusalHasItsReason() throws IOException {
         String request = "REQUEST#a#1:2#one\u001b $$\n";
         String reply = record("REPLY#a#1:2 :--- done");

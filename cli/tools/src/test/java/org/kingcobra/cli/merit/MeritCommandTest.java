@@ -70,6 +70,12 @@ class MeritCommandTest {
     }
 
     @Test
+    void jsonMarksARing() throws IOException {
+        Path file = file("rater,ratee,rating\na,b,0.1\nb,c,10\nc,b,10\n");
+        assertTrue(merit(file, "a", "--json").out().contains("\"ring\":true"));
+    }
+
+    @Test
     void aRatingMayBeAFraction() throws IOException {
         CommandRun run = merit(file("rater,ratee,rating\na,b,0.5\n"), "a", "--explain", "b");
         assertEquals(ExitCode.OK, run.status(), run.err());

@@ -39,4 +39,21 @@ class PriceAdjustmentProperties {
                         .toArray(),
                 1e-9);
     }
+
+    /** The second buyer buys both goods, so their prices are as 3 to 1, and the supply costs all 7 units of money. */
+    @Example
+    void proportionalResponseGoesFromEqualBidsToTheEquilibrium() {
+        FisherMarket market = FisherMarket.builder(2, 2)
+                .budget(0, 1)
+                .budget(1, 6)
+                .supply(0, 2)
+                .utility(0, 0, 1)
+                .utility(1, 0, 3)
+                .utility(1, 1, 1)
+                .build();
+        List<PriceSeries> series = PriceAdjustment.proportionalResponse(market, 60);
+        assertEquals(2, series.get(0).points().get(0).value(), 1e-9);
+        assertEquals(3, series.get(0).points().get(60).value(), 1e-9);
+        assertEquals(1, series.get(1).points().get(60).value(), 1e-9);
+    }
 }
