@@ -23,12 +23,20 @@ public record TableRow(long line, List<String> cells, Optional<String> defect) {
         return column < cells.size() ? cells.get(column) : "";
     }
 
-    /** @throws IllegalArgumentException if the cell holds no number */
+    /**
+     * Reads the cell as an exact number.
+     *
+     * @throws IllegalArgumentException if the cell holds no number
+     */
     public BigDecimal number(int column) {
         return NumberText.parse(cell(column)).orElseThrow(() -> unexpected(column, NumberText.EXPECTED));
     }
 
-    /** @throws IllegalArgumentException if the cell holds no whole number that fits a long */
+    /**
+     * Reads the cell as a whole number.
+     *
+     * @throws IllegalArgumentException if the cell holds no whole number that fits a long
+     */
     public long whole(int column) {
         try {
             return number(column).longValueExact();
@@ -37,14 +45,22 @@ public record TableRow(long line, List<String> cells, Optional<String> defect) {
         }
     }
 
-    /** @throws IllegalArgumentException if the cell holds no time */
+    /**
+     * Reads the cell as a time.
+     *
+     * @throws IllegalArgumentException if the cell holds no time
+     */
     public Instant time(int column) {
         return TimeText.parse(cell(column))
                 .orElseThrow(() -> unexpected(column, TimeText.EXPECTED))
                 .instant();
     }
 
-    /** @throws IllegalArgumentException if the cell is empty, a null marker, or an id that was stored as a float */
+    /**
+     * Reads the cell as the id of a party.
+     *
+     * @throws IllegalArgumentException if the cell is empty, a null marker, or an id that was stored as a float
+     */
     public String id(int column) {
         if (NO_ID.matcher(cell(column)).matches()) {
             throw unexpected(column, "an id that is neither missing nor a floating-point number");
