@@ -132,6 +132,11 @@ final class ReadingsFile {
         return table.names(List.of(columns.round()));
     }
 
+    /** Whether the labels are times in a local format, such as Oct 26, which must not be taken for round numbers. */
+    boolean isRoundNamedLikeTime() {
+        return table.header().get(columns.round()).matches("(?i).*(time|date).*");
+    }
+
     /** Reads the whole file. */
     void forEach(Sink sink) throws UsageException {
         table.forEach(columns.all(), new Pass(sink));

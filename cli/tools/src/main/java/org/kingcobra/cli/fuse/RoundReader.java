@@ -79,7 +79,7 @@ final class RoundReader {
                     "--every needs times, but there are only rounds in " + file.roundName() + ": give --time-column");
         }
         if (isInOrder()) {
-            boolean isNumbered = profile.repeating() <= tau;
+            boolean isNumbered = !file.isRoundNamedLikeTime() && profile.repeating() <= tau;
             Grouping grouping = new Grouping(sink, isNumbered, ImmutableRangeSet.of());
             file.forEach((label, sensor, ends) -> {
                 Optional<Interval> reading = ends.map(some -> scale.interval(some.lo(), some.hi()));
@@ -90,7 +90,7 @@ final class RoundReader {
             return;
         }
         StoredReadings stored = store();
-        boolean isNumbered = !stored.areNumbersDoubtful(tau);
+        boolean isNumbered = !file.isRoundNamedLikeTime() && !stored.areNumbersDoubtful(tau);
         Grouping grouping = new Grouping(sink, isNumbered, mayGoBack() ? stored.hoursTwice() : ImmutableRangeSet.of());
         stored.forEach(grouping);
         grouping.finish();

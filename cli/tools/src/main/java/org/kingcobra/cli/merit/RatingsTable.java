@@ -13,7 +13,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import picocli.CommandLine.Option;
 
-/** Reads citations from a table with a rater, a ratee, a rating and perhaps a time in each row. A malformed row refuses it. */
+/** Reads citations from a table of raters, ratees, ratings and optional times. A malformed row refuses it. */
 final class RatingsTable {
 
     /** The options that name the columns. */

@@ -122,11 +122,11 @@ class RepeatedReadingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2025-10-26", "26.10.2025", "20251026", "Sunday", "2025-10-26 morning", "02:30"})
+    @ValueSource(strings = {"2025-10-26", "26.10.2025", "20251026", "Sunday", "2025-10-26 morning", "02:30", "Oct 26"})
     void labelsThatAreCoarserThanReadingsAccuseNobody(String day) throws IOException {
         // only one sensor reports twice
-        String file = "round,sensor,value\n" + day + ",a,20\n" + day + ",b,20\n" + day + ",c,20\n" + day + ",c,25\n";
-        assertNobodyAccused(fuse(file), "LABEL_NOT_UNIQUE");
+        String file = "time,sensor,value\n" + day + ",a,20\n" + day + ",b,20\n" + day + ",c,20\n" + day + ",c,25\n";
+        assertNobodyAccused(fuse(file, "--round-column=time"), "LABEL_NOT_UNIQUE");
     }
 
     @Test
