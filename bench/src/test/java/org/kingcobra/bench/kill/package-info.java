@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bench.kill;
-
-import org.jspecify.annotations.NullMarked;

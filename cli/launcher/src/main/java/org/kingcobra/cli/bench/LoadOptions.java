@@ -1,0 +1,180 @@
+package org.kingcobra.cli.bench;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bench.measure.RateSweep;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.GroupFileOptions;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options of {@code kingcobra bench} that measure a user's operation. */
+public final class LoadOptions {
+    private static final int CONCURRENCY_MAX = 10_000;
+    private static final int CLIENTS_MAX = 1_000;
+
+    @Option(
+            names = "--operation",
+            paramLabel = "CLASS",
+            description = "the operation to measure: " + UserOperation.FORM
+                    + ". It runs against the group of --config, or against a temporary group if you pass"
+                    + " --service")
+    String operation = "";
+
+    @Option(
+            names = "--rate",
+            split = ",",
+            paramLabel = "N",
+            description = "the request rate, in operations per second; several rates are measured one after the other")
+    List<Double> rates = List.of();
+
+    @Option(names = "--sweep", description = "raise the rate until the group is saturated (default with --service)")
+    private boolean sweep;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description =
+                    "how long to measure each rate, such as 30s or 5m (default: 30s for one rate," + " otherwise 10s)")
+    private @Nullable Duration duration;
+
+    @Option(
+            names = "--warmup",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "how long to apply load before measuring begins (default: 30s)")
+    private @Nullable Duration warmup;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description = "how long to wait for the group, and for each call (default: 15s)")
+    Duration timeout = ClientOptions.DEFAULT.timeout();
+
+    @Option(
+            names = "--concurrency",
+            paramLabel = "N",
+            description = "the maximum number of concurrent operations; each uses a thread (default: 1024)")
+    int concurrency = 1_024;
+
+    @Option(
+            names = "--hdr-log",
+            paramLabel = "FILE",
+            description = "write the latencies as an HdrHistogram interval log")
+    @Nullable
+    Path hdrLog;
+
+    @Mixin
+    GroupFileOptions group = new GroupFileOptions();
+
+    @Option(
+            names = "--as",
+            split = ",",
+            paramLabel = "NAME",
+            description = "sign requests with the key files NAME.p12 (default: a party's own key, otherwise a"
+                    + " new key for each client)")
+    List<String> signers = List.of();
+
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            description =
+                    "the number of clients that share the load, each with its own connections (default: one for each key)")
+    private @Nullable Integer clients;
+
+    @Mixin
+    ServiceOptions services = new ServiceOptions();
+
+    @Option(
+            names = "--set",
+            paramLabel = "NAME=VALUE",
+            description = "with --service: a setting of the temporary group, as for init. Repeatable")
+    Map<String, String> settings = new TreeMap<>();
+
+    /** A number without a unit means seconds, as in the other commands. */
+    static final class TimeConverter implements ITypeConverter<Duration> {
+        private static final Pattern TIME = Pattern.compile("(\\d{1,6})(ms|s|m|h|)");
+
+        @Override
+        public Duration convert(String text) {
+            Matcher time = TIME.matcher(text);
+            if (!time.matches()) {
+                throw new TypeConversionException(
+                        "expected a time such as 500ms, 30s, 5m or 1h, got " + SafeText.of(text));
+            }
+            long amount = Long.parseLong(time.group(1));
+            return switch (time.group(2)) {
+                case "ms" -> Duration.ofMillis(amount);
+                case "m" -> Duration.ofMinutes(amount);
+                case "h" -> Duration.ofHours(amount);
+                default -> Duration.ofSeconds(amount);
+            };
+        }
+    }
+
+    /** Shortens the times that the user has not set. */
+    public void shorten() {
+        duration = requireNonNullElse(duration, Duration.ofSeconds(3));
+        warmup = requireNonNullElse(warmup, Duration.ofSeconds(10));
+    }
+
+    Duration duration() {
+        return requireNonNullElse(duration, Duration.ofSeconds(rates.size() == 1 ? 30 : 10));
+    }
+
+    Duration warmup() {
+        return requireNonNullElse(warmup, Duration.ofSeconds(30));
+    }
+
+    int clients() {
+        return requireNonNullElse(clients, Math.max(1, signers.size()));
+    }
+
+    boolean startsGroup() {
+        return !services.isEmpty();
+    }
+
+    void check() throws UsageException {
+        expect(
+                !operation.isEmpty(),
+                "--operation CLASS, " + UserOperation.FORM
+                        + ". Try: --service shop.Inventory --operation shop.Restocking");
+        // A sweep overloads its group, so it is never the default for a group that may have users.
+        expect(rates.isEmpty() ? sweep || startsGroup() : !sweep, "either --rate N or --sweep");
+        expect(
+                rates.stream().allMatch(rate -> rate > 0 && rate <= RateSweep.PER_SECOND_MAX),
+                "a --rate above 0 and of at most " + RateSweep.PER_SECOND_MAX);
+        expect(!duration().isZero(), "a --duration above 0");
+        expect(!timeout.isZero() && timeout.toDays() == 0, "a --timeout above 0 and below 24h");
+        expect(concurrency >= 1 && concurrency <= CONCURRENCY_MAX, "a --concurrency of 1 to " + CONCURRENCY_MAX);
+        expect(
+                clients() >= Math.max(1, signers.size()) && clients() <= CLIENTS_MAX,
+                "1 to " + CLIENTS_MAX + " --clients, and at least one for each key");
+        expect(settings.isEmpty() || startsGroup(), "--set only with --service");
+        if (hdrLog != null) {
+            OutputFile.check(hdrLog);
+        }
+    }
+
+    private static void expect(boolean condition, String expected) throws UsageException {
+        if (!condition) {
+            throw new UsageException("invalid options: expected " + expected);
+        }
+    }
+}

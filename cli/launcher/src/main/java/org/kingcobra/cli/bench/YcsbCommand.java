@@ -1,0 +1,248 @@
+package org.kingcobra.cli.bench;
+
+import static org.kingcobra.bench.ycsb.YcsbJvmMain.JRAFT;
+import static org.kingcobra.bench.ycsb.YcsbJvmMain.KINGCOBRA;
+
+import com.google.common.base.Ascii;
+import com.google.common.primitives.Ints;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bench.compare.BenchJvm;
+import org.kingcobra.bench.compare.ClassPaths;
+import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.InterleavedRuns;
+import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.WarmUp;
+import org.kingcobra.bench.measure.WindowPlan;
+import org.kingcobra.bench.report.Machine;
+import org.kingcobra.bench.report.Report;
+import org.kingcobra.bench.report.TextTable;
+import org.kingcobra.bench.ycsb.KingCobraBinding;
+import org.kingcobra.bench.ycsb.YcsbJvmMain;
+import org.kingcobra.bench.ycsb.YcsbWorkload;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.GroupFileOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The command {@code bench ycsb}. Each system has its own JVM, which stays warm from one workload to the next. */
+@Command(
+        name = "ycsb",
+        description = "Runs the Yahoo! Cloud Serving Benchmark (YCSB), workloads A to F. It uses a temporary group, or"
+                + " your running group if you pass --config.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        footer = {
+            "",
+            "docs/how-to/run-ycsb.md explains the method, and how to use YCSB's own client.",
+            "",
+            "Exit status: 0 on success, 2 for invalid usage, 3 if any operation fails."
+        })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+public final class YcsbCommand implements Callable<Integer> {
+    /** Options replace these properties, or only YCSB's own client reads them. */
+    private static final String UNSUPPORTED =
+            "recordcount|threadcount|operationcount|maxexecutiontime|target|insertstart|insertcount"
+                    + "|workload|db|export.*|measurement.*|hdrhistogram.*|kingcobra.*";
+
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--workloads",
+            split = ",",
+            paramLabel = "LETTER",
+            description = "run only these workloads, from A to F (default: all)")
+    private Set<YcsbWorkload> workloads = Set.of();
+
+    @Option(
+            names = "--raft",
+            description =
+                    "for comparison, also run workloads A and C on the Raft library SOFAJRaft, in alternating measurement"
+                            + " windows")
+    private boolean raft;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "the group.yaml of a running group (default: start a temporary group)")
+    private @Nullable Path config;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "FOLDER",
+            description = "the folder that contains the key files (default: the folder of --config)")
+    private @Nullable Path keys;
+
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "sign requests with the key file NAME.p12 (default: a new key)")
+    private @Nullable String identity;
+
+    @Option(
+            names = "--records",
+            paramLabel = "N",
+            description = "the number of records to load (default: ${DEFAULT-VALUE})")
+    private int records = 10_000;
+
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            description = "the number of client threads (default: ${DEFAULT-VALUE})")
+    private int threads = 64;
+
+    @Option(
+            names = "--windows",
+            paramLabel = "N",
+            description = "the number of measurement windows for each result (default: ${DEFAULT-VALUE})")
+    private int windows = 5;
+
+    @Option(
+            names = "--window-millis",
+            paramLabel = "M",
+            description = "the length of each measurement window, in milliseconds (default: ${DEFAULT-VALUE})")
+    private int windowMillis = 2_000;
+
+    @Option(
+            names = {"-p", "--property"},
+            paramLabel = "NAME=VALUE",
+            description = "a property of YCSB's CoreWorkload, such as dataintegrity=true")
+    private Map<String, String> properties = new TreeMap<>();
+
+    @Option(names = "--json", description = "print one JSON object instead of the table")
+    private boolean json;
+
+    @Override
+    public Integer call() throws UsageException {
+        checkOptions();
+        PrintWriter err = spec.commandLine().getErr();
+        ProgressPrinter progress = new ProgressPrinter(err);
+        Machine machine = Machine.here(); // before our own load
+        WindowPlan plan = new WindowPlan(windows, windowMillis, 0);
+        try (BenchJvm peer =
+                        raft ? start(JRAFT, ClassPaths.raft(notice -> err.println("kingcobra: " + notice))) : null;
+                BenchJvm ours = start(KINGCOBRA, ClassPaths.own())) {
+            List<BenchRow> rows = new ArrayList<>();
+            for (YcsbWorkload workload : selection()) {
+                List<Entrant> entrants = new ArrayList<>();
+                if (peer != null && isCompared(workload)) {
+                    entrants.add(prepare(JRAFT, peer, workload, progress));
+                }
+                entrants.add(prepare(KINGCOBRA, ours, workload, progress));
+                rows.addAll(new InterleavedRuns(entrants).run(plan, progress::at));
+            }
+            spec.commandLine()
+                    .getOut()
+                    .append(render(new Report(machine, "smart", plan, rows, List.of(), List.of())))
+                    .flush();
+            return ExitCode.OK;
+        } catch (LoadFailedException e) {
+            err.println("kingcobra: " + e.getMessage());
+            return ExitCode.GROUP_FAILED;
+        }
+    }
+
+    private Set<YcsbWorkload> selection() {
+        return workloads.isEmpty() ? EnumSet.allOf(YcsbWorkload.class) : EnumSet.copyOf(workloads);
+    }
+
+    private static boolean isCompared(YcsbWorkload workload) {
+        return workload == YcsbWorkload.A || workload == YcsbWorkload.C;
+    }
+
+    private void checkOptions() throws UsageException {
+        expect(Ints.min(threads, windows, windowMillis) >= 1, "--threads, --windows and --window-millis of at least 1");
+        expect(records >= 2, "--records of at least 2");
+        expect(!raft || config == null, "--raft without --config, because both groups must run on this machine");
+        expect(!raft || selection().stream().anyMatch(YcsbCommand::isCompared), "--raft with workload A or C");
+        expect(config != null || (keys == null && identity == null), "--config for --keys and --as");
+        for (String name : properties.keySet()) {
+            expect(
+                    !name.matches(UNSUPPORTED),
+                    "no -p " + name + "; use an option of this command, or YCSB's own client");
+        }
+        Path file = config;
+        if (file != null) {
+            GroupConfig loaded = GroupFileOptions.checked(() -> GroupConfig.load(file));
+            GroupConfig group = keys == null ? loaded : loaded.withKeyFolder(keys);
+            String name = identity;
+            if (name != null) {
+                var unused = GroupFileOptions.checked(() -> group.identity(name));
+            }
+        }
+    }
+
+    private static void expect(boolean condition, String expected) throws UsageException {
+        if (!condition) {
+            throw new UsageException("invalid options: expected " + expected);
+        }
+    }
+
+    private BenchJvm start(String system, String classPath) {
+        List<String> arguments = new ArrayList<>(List.of(system));
+        properties.forEach((name, value) -> add(arguments, name, value));
+        add(arguments, "threadcount", threads);
+        add(arguments, "recordcount", records);
+        add(arguments, "operationcount", records); // From it, CoreWorkload estimates how many keys E will add.
+        add(arguments, KingCobraBinding.CONFIG, config);
+        add(arguments, KingCobraBinding.KEYS, keys);
+        add(arguments, KingCobraBinding.IDENTITY, identity);
+        return new BenchJvm(classPath, YcsbJvmMain.class, arguments);
+    }
+
+    private static void add(List<String> arguments, String name, @Nullable Object value) {
+        if (value != null) {
+            Collections.addAll(arguments, name, value.toString());
+        }
+    }
+
+    /** Loads the workload's table if necessary, and warms up. */
+    private Entrant prepare(String system, BenchJvm jvm, YcsbWorkload workload, ProgressPrinter progress) {
+        String name = system + "-ycsb-" + Ascii.toLowerCase(workload.name());
+        long loaded = 0;
+        long inserted;
+        do {
+            inserted = jvm.load(YcsbJvmMain.INSERT + " " + workload)
+                    .run(PROGRESS_NANOS)
+                    .operations();
+            loaded += inserted;
+            progress.at(
+                    inserted == 0 || loaded == records
+                            ? "warming up " + name
+                            : "loading " + name + ": " + loaded + " of " + records + " records");
+        } while (inserted > 0);
+        String title = "YCSB " + workload + ": " + workload.title + "; " + records + " records, " + threads + " threads"
+                + (properties.isEmpty() ? "" : ", changed by " + properties);
+        Entrant entrant = new Entrant(name, title, "operations", jvm.load(YcsbJvmMain.RUN + " " + workload));
+        WarmUp.run(entrant, TimeUnit.MILLISECONDS.toNanos(windowMillis));
+        return entrant;
+    }
+
+    private String render(Report report) {
+        if (json) {
+            return JsonReport.of(report) + "\n";
+        }
+        return config == null
+                ? TextTable.of(report)
+                : TextTable.of(report, "the group of " + config + "; machine and CPU time are those of the client");
+    }
+}

@@ -1,0 +1,80 @@
+package org.kingcobra.cli.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.TestedCommands;
+
+/** The parts that start JVMs, with the shortest windows. */
+class ComparisonIT {
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    private void bench(int status, String... options) {
+        long children = ProcessHandle.current().children().count();
+        String[] arguments = Stream.concat(Stream.of("bench", "--windows=1", "--window-millis=5"), Stream.of(options))
+                .toArray(String[]::new);
+        assertEquals(
+                status,
+                TestedCommands.ALL.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments),
+                err::toString);
+        assertTrue(ProcessHandle.current().children().count() <= children);
+    }
+
+    private void expectOutput(String... parts) {
+        for (String part : parts) {
+            assertTrue(out.toString().contains(part), out::toString);
+        }
+    }
+
+    @Test
+    void theEchoServiceIsMeasuredOverTlsAndAcrossACrashOfTheLeader(@TempDir Path folder) throws IOException {
+        Path page = folder.resolve("bench.html");
+        bench(ExitCode.OK, "--payload=16", "--only=kingcobra-tls-1,kingcobra-crash", "--html=" + page);
+        List<String> lines = out.toString().lines().toList();
+        assertTrue(lines.get(0).startsWith("One client waits "), out::toString);
+        assertTrue(lines.get(1).startsWith("A crashed leader costs a pause of "), out::toString);
+        expectOutput("  floor ");
+        assertTrue(Files.readString(page).contains("Throughput against latency"));
+    }
+
+    @Test
+    @Tag("nightly") // It builds bench/peers, which downloads Ratis and SOFAJRaft.
+    void everyPeerIsComparedWithAndWithoutFsync() {
+        bench(ExitCode.OK, "--only=peers", "--json");
+        for (String peer : List.of("ratis-fsync", "ratis-nosync", "jraft-fsync", "jraft-nosync", "bftsmart-nosync")) {
+            expectOutput("{\"peer\":\"" + peer + "-1\",\"times\":", "{\"peer\":\"" + peer + "-64\",\"times\":");
+        }
+    }
+
+    @Test
+    @Tag("nightly") // It waits for whole terms.
+    void anotherBuildTakesTurnsWithThisOne() {
+        bench(
+                ExitCode.OK,
+                "--against=" + System.getProperty("java.class.path"),
+                "--only=summary,application,embedded,terms,kingcobra-n7-20ms-1");
+        expectOutput(
+                "ms late leaves ",
+                "against other-tls-64 ",
+                " floor [",
+                "against other-app-transfer ",
+                "against other-app-query ",
+                "against other-app-pay ",
+                "against other-single ",
+                "against other-transfers ",
+                "against kingcobra-permanent ",
+                "  kingcobra-n7-20ms-1 ");
+    }
+}

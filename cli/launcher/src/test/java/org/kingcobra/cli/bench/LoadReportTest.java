@@ -1,0 +1,103 @@
+package org.kingcobra.cli.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.HdrHistogram.HistogramLogProcessor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bench.load.Failures;
+import org.kingcobra.bench.measure.RateStep;
+import org.kingcobra.bench.measure.Tally;
+import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.measure.VirtualLoad;
+import org.kingcobra.bench.report.Machine;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.shop.Inventory;
+
+class LoadReportTest {
+    @ParameterizedTest
+    @CsvSource({"'', 2000", "-tag step-2, 1000"})
+    void theLibrarysProcessorReadsTheLogInMilliseconds(String options, int count, @TempDir Path folder)
+            throws IOException {
+        Path file = folder.resolve("run.hlog");
+        try (IntervalLog log = new IntervalLog(file, Instant.parse("2026-01-01T00:00:00Z"), true)) {
+            log.add(1, 0, 10, new VirtualLoad().run(100, VirtualLoad.taking(10)).tally());
+            log.add(
+                    2,
+                    10,
+                    20,
+                    new VirtualLoad().run(100, VirtualLoad.paused(4_000, 6_000)).tally());
+        }
+        Runnable processor = new HistogramLogProcessor(Stream.concat(
+                        Stream.of(
+                                "-i",
+                                file.toString(),
+                                "-o",
+                                folder.resolve("out").toString()),
+                        Splitter.on(' ').omitEmptyStrings().splitToStream(options))
+                .toArray(String[]::new));
+        processor.run();
+        String text = Files.readString(folder.resolve("out.hgrm"));
+        assertTrue(text.matches("(?s).*Max += +2010\\.\\d+, Total count += +" + count + "].*"), text);
+    }
+
+    @Test
+    void textJsonAndPageNameTheSustainedRateAndTheLimit() {
+        List<RateStep> steps = Stream.of(100, 400)
+                .map(rate -> new VirtualLoad().run(rate, VirtualLoad.serving(200)))
+                .toList();
+        LoadReport report = LoadReport.of(
+                new LoadReport.Setup("Buying", Digest.hasher().digest(), 4, false, 1, 1_024, 0, 5_000, Instant.EPOCH),
+                Machine.here(),
+                false,
+                Lists.transform(steps, step -> LoadReport.Step.of(step, List.of())),
+                List.of(
+                        LoadReport.Interval.of(1, 10, steps.get(0).tally()),
+                        LoadReport.Interval.of(2, 11, new Tally())));
+        for (String output : List.of(report.text(), JsonOutput.of(report), LoadPage.of(report))) {
+            assertTrue(output.contains("sustained 100 operations a second, with a median latency of 15 ms"), output);
+            assertTrue(output.contains("At 400 a second the group fell behind, and completed 200 a second."), output);
+            assertFalse(output.contains("NaN"), output);
+        }
+        assertTrue(JsonOutput.of(report).contains("\"limit\":\"group\""));
+        assertTrue(LoadPage.of(report).contains("<title>p50: 100, 15</title>"));
+    }
+
+    @Test
+    void refusalsTimeoutsAndErrorsAreToldApartInsideWrappers() {
+        Failures failures = new Failures();
+        List<Ending> endings = new ArrayList<>();
+        Stream.of(
+                        new RefusedException(Inventory.Refusal.OUT_OF_STOCK),
+                        NotSentException.ofQuery("late"),
+                        new RefusedException(CoreStatus.SERVICE_FAILED),
+                        new AssertionError())
+                .forEach(thrown -> failures.run(
+                        () -> {
+                            throw new CompletionException(thrown);
+                        },
+                        endings::add));
+        assertEquals(List.of(Ending.REFUSED, Ending.TIMEOUT, Ending.ERROR, Ending.ERROR), endings);
+        assertEquals(
+                new Failures.Cause("refused", "OUT_OF_STOCK", 1, ""),
+                failures.causes().get(0));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.cli.bench;
+
+import org.jspecify.annotations.NullMarked;
