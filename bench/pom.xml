@@ -14,15 +14,12 @@
 
     <properties>
         <module.name>org.kingcobra.bench</module.name>
-        <!-- The command line brings Logback, and SLF4J warns about a second provider. -->
-        <maven.test.dependency.excludes>org.slf4j:slf4j-nop</maven.test.dependency.excludes>
         <!-- this module is not published -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <gpg.skip>true</gpg.skip>
         <protobuf.version>${protobuf.server.version}</protobuf.version>
-        <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
 
     <dependencies>
@@ -33,7 +30,19 @@
         </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>
-            <artifactId>cli-tools</artifactId>
+            <artifactId>arbiter-voting</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>simulator</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-handler</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-registry-prometheus</artifactId>
         </dependency>
         <dependency>
             <groupId>org.awaitility</groupId>

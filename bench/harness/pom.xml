@@ -15,20 +15,17 @@
 
     <properties>
         <module.name>org.kingcobra.bench.harness</module.name>
-        <!-- The command line brings Logback, and SLF4J warns about a second provider. -->
-        <maven.test.dependency.excludes>org.slf4j:slf4j-nop</maven.test.dependency.excludes>
         <!-- this module is not published -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <gpg.skip>true</gpg.skip>
-        <protobuf.version>${protobuf.server.version}</protobuf.version>
     </properties>
 
     <dependencies>
         <dependency>
             <groupId>org.kingcobra</groupId>
-            <artifactId>cli-tools</artifactId>
+            <artifactId>bft-core</artifactId>
         </dependency>
         <dependency>
             <groupId>org.hdrhistogram</groupId>

@@ -11,7 +11,7 @@
     </parent>
     <artifactId>cli-launcher</artifactId>
     <name>KingCobra :: cli-launcher</name>
-    <description>The main class of ./kingcobra, and the tests of the whole product.</description>
+    <description>The main class of ./kingcobra, the commands sim and bench, and the tests of the whole product.</description>
 
     <properties>
         <module.name>org.kingcobra.launcher</module.name>
@@ -34,6 +34,10 @@
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>cli-tools</artifactId>
+        </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>
             <artifactId>bench</artifactId>

@@ -11,26 +11,22 @@
     </parent>
     <artifactId>simulator-workloads</artifactId>
     <name>KingCobra :: simulator-workloads</name>
-    <description>The simulator's workloads for all services, the planted bugs, and the command sim.</description>
+    <description>The simulator's workloads for all services, and the planted bugs.</description>
 
     <properties>
         <module.name>org.kingcobra.workload</module.name>
-        <!-- The command line brings Logback, and SLF4J warns about a second provider. -->
-        <maven.test.dependency.excludes>org.slf4j:slf4j-nop</maven.test.dependency.excludes>
         <!-- this module is not published -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <gpg.skip>true</gpg.skip>
         <forkCount>${test.forks.shared}</forkCount>
-        <protobuf.version>${protobuf.server.version}</protobuf.version>
-        <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
 
     <dependencies>
         <dependency>
             <groupId>org.kingcobra</groupId>
-            <artifactId>cli-server</artifactId>
+            <artifactId>arbiter-voting</artifactId>
         </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>

@@ -17,15 +17,15 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 
 /** One run of the benchmark. It holds the state that the sections share: the options and the figures. */
-final class BenchRun {
+public final class BenchRun {
     static final int REPLICAS = 4;
 
     /** The number of clients of a pipelined load. */
-    static final int CLIENTS = 4;
+    public static final int CLIENTS = 4;
 
     private static final int IN_FLIGHT = 64;
 
-    static final Pipeline.Shape PIPELINED = new Pipeline.Shape(CLIENTS, IN_FLIGHT, 1);
+    public static final Pipeline.Shape PIPELINED = new Pipeline.Shape(CLIENTS, IN_FLIGHT, 1);
 
     /** Each operation is signed alone. The timeouts are so long that a busy machine causes no retransmission. */
     static final ClientOptions CLIENT = ClientOptions.DEFAULT
@@ -46,7 +46,7 @@ final class BenchRun {
     private final Consumer<String> progress;
 
     /** The summary receives its three sentences as soon as they are known. */
-    BenchRun(Scale scale, String engine, List<String> only, Consumer<String> progress, Consumer<List<String>> summary) {
+    public BenchRun(Scale scale, String engine, List<String> only, Consumer<String> progress, Consumer<List<String>> summary) {
         this.engine = engine;
         this.only = only;
         this.scale = scale;
@@ -54,16 +54,18 @@ final class BenchRun {
         this.summary = summary;
     }
 
-    /** Measures the parts and rows that were asked for. */
-    List<BenchRow> run(Comparison.Settings settings) {
+    /** Measures the parts and rows that were asked for. Replica processes run the main class {@code server}. */
+    public List<BenchRow> run(Comparison.Settings settings, Class<?> server) {
         List<BenchRow> rows = new ArrayList<>();
         try (Comparison comparison = new Comparison(this, settings)) {
             for (Section section : Section.values()) {
                 if (only.stream().map(Section::of).anyMatch(Optional.of(section)::equals)) {
-                    rows.addAll(section.run(this, comparison));
+                    rows.addAll(section.run(this, comparison, server));
                 }
             }
         }
+        rows.replaceAll(BrokerBaseline::compared);
+        rows.add(BrokerBaseline.row());
         return rows;
     }
 
@@ -75,7 +77,7 @@ final class BenchRun {
         figures.add(figure);
     }
 
-    List<Figure> figures() {
+    public List<Figure> figures() {
         return figures;
     }
 

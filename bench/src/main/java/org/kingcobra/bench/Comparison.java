@@ -26,7 +26,7 @@ import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bench.report.Summary;
 
 /** The parts of the table in which each system has a JVM of its own. The JVMs of KingCobra stay warm between parts. */
-final class Comparison implements AutoCloseable {
+public final class Comparison implements AutoCloseable {
     private static final int CLIENTS_MAX = 64;
     private static final int PIPELINED_CLIENTS = 4;
 
@@ -41,7 +41,7 @@ final class Comparison implements AutoCloseable {
      * @param hasCurves whether to measure enough numbers of clients for a curve
      * @param notices receives notes for the user, even if no progress is shown
      */
-    record Settings(Optional<String> other, List<String> serviceOptions, boolean hasCurves, Consumer<String> notices) {}
+    public record Settings(Optional<String> other, List<String> serviceOptions, boolean hasCurves, Consumer<String> notices) {}
 
     /** A system, in the order of the rows. The last is compared to the others. */
     private enum Rival {

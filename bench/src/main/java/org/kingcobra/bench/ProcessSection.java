@@ -35,7 +35,7 @@ import org.kingcobra.bft.model.Identity;
 /** The parts of the table that run four replica processes. Each process gets its services from this class. */
 public final class ProcessSection implements Supplier<List<Mount>> {
     /** The default retries, with enough time for all replicas to restart. */
-    static final ClientOptions UNDER_FAULTS = BenchRun.CLIENT
+    public static final ClientOptions UNDER_FAULTS = BenchRun.CLIENT
             .withRetryInterval(ClientOptions.DEFAULT.retryInterval())
             .withTimeout(Duration.ofMinutes(3));
 
@@ -53,13 +53,13 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     /** Warms up, then measures operations a second for a third of the warm-up's time. */
-    static double peak(Load load, Duration warmup) {
+    public static double peak(Load load, Duration warmup) {
         var unused = load.run(warmup.toNanos());
         return load.run(warmup.toNanos() / 3).perSecond();
     }
 
     /** Loopback TLS beside an embedded group. Without fsync, only the latency is measured. */
-    static List<BenchRow> tls(BenchRun benchRun, Durability durability) {
+    static List<BenchRow> tls(BenchRun benchRun, Class<?> server, Durability durability) {
         ClientOptions options = BenchRun.CLIENT;
         try (TemporaryFolder folder = TemporaryFolder.create();
                 ReplicaGroup embedded = Replicas.embedded(
@@ -67,7 +67,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
                         benchRun.options(options).withFolder(folder.path(), durability),
                         EchoService.mount(),
                         CoinHolders.ledger());
-                ProcessGroup processes = new ProcessGroup(ProcessSection.class, durability)) {
+                ProcessGroup processes = new ProcessGroup(server, ProcessSection.class, durability)) {
             benchRun.report("starting four processes");
             var unused = processes.startAll();
             List<BenchRow> rows = new ArrayList<>();
@@ -155,8 +155,8 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     /** A follower loses its folder and joins again, while random coins move at 60 % of the peak. */
-    static List<BenchRow> join(BenchRun benchRun) {
-        try (ProcessGroup group = new ProcessGroup(ProcessSection.class, Durability.DURABLE)) {
+    static List<BenchRow> join(BenchRun benchRun, Class<?> server) {
+        try (ProcessGroup group = new ProcessGroup(server, ProcessSection.class, Durability.DURABLE)) {
             benchRun.report("starting four processes, and minting");
             var unused = group.startAll();
             Pipeline.Shape shape = TransferSection.COALESCED;

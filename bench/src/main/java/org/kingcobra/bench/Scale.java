@@ -9,20 +9,20 @@ import org.kingcobra.bench.measure.WindowPlan;
  * @param coins the number of coins in a large ledger
  * @param payloadBytes the size of a request to the echo service
  */
-record Scale(WindowPlan pace, int coins, int payloadBytes) {
-    static final Scale QUICK = new Scale(WindowPlan.QUICK, 2_000_000, 0);
-    static final Scale FULL = new Scale(WindowPlan.LONG, 10_000_000, 0);
+public record Scale(WindowPlan pace, int coins, int payloadBytes) {
+    public static final Scale QUICK = new Scale(WindowPlan.QUICK, 2_000_000, 0);
+    public static final Scale FULL = new Scale(WindowPlan.LONG, 10_000_000, 0);
 
-    Scale withWindowCount(int windows) {
+    public Scale withWindowCount(int windows) {
         return new Scale(new WindowPlan(windows, pace.windowMillis(), pace.warmupMillis()), coins, payloadBytes);
     }
 
-    Scale withPayloadBytes(int bytes) {
+    public Scale withPayloadBytes(int bytes) {
         return new Scale(pace, coins, bytes);
     }
 
     /** Returns a copy with the values that are not null. */
-    Scale with(@Nullable Integer windowMillis, @Nullable Integer newCoins) {
+    public Scale with(@Nullable Integer windowMillis, @Nullable Integer newCoins) {
         return new Scale(
                 windowMillis == null ? pace : pace.withWindows(windowMillis),
                 newCoins == null ? coins : newCoins,

@@ -8,7 +8,7 @@ import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bft.Durability;
 
 /** The parts of the table, in the order of measurement. */
-enum Section {
+public enum Section {
     SUMMARY("(other|kingcobra)-tls-(1|4|16|64)|kingcobra-(crash|timely-rotation|slow-rotation)"),
     TRANSFERS("ours-transfers-(1|4000)"),
     DURABLE("ours-durable-(1|4000)"),
@@ -31,14 +31,14 @@ enum Section {
     }
 
     /** The part that has this name, or a row of this name. */
-    static Optional<Section> of(String name) {
+    public static Optional<Section> of(String name) {
         return Stream.of(values())
                 .filter(part -> name.equals(part.toString()) || name.matches(part.rows))
                 .findAny();
     }
 
     /** Whether it runs in JVMs of its own, so that another build can take part. */
-    boolean isComparison() {
+    public boolean isComparison() {
         return acceptsService() || this == PEERS || this == APPLICATION || this == EMBEDDED;
     }
 
@@ -48,11 +48,11 @@ enum Section {
     }
 
     /** Whether it can measure the echo service. */
-    boolean acceptsPayload() {
+    public boolean acceptsPayload() {
         return acceptsService() || this == TLS || this == ASYNC;
     }
 
-    List<BenchRow> run(BenchRun benchRun, Comparison comparison) {
+    List<BenchRow> run(BenchRun benchRun, Comparison comparison, Class<?> server) {
         return switch (this) {
             case SUMMARY -> comparison.summary();
             case PEERS -> comparison.peers();
@@ -64,9 +64,9 @@ enum Section {
             case TRANSFERS -> TransferSection.inMemory(benchRun);
             case DURABLE -> TransferSection.durable(benchRun);
 
-            case TLS -> ProcessSection.tls(benchRun, Durability.DURABLE);
-            case ASYNC -> ProcessSection.tls(benchRun, Durability.ASYNC);
-            case JOIN -> ProcessSection.join(benchRun);
+            case TLS -> ProcessSection.tls(benchRun, server, Durability.DURABLE);
+            case ASYNC -> ProcessSection.tls(benchRun, server, Durability.ASYNC);
+            case JOIN -> ProcessSection.join(benchRun, server);
             case FUSE -> new FuseSection().run(benchRun);
         };
     }

@@ -1,11 +1,11 @@
 /**
- * The {@code kingcobra bench} command, which measures throughput, latency and recovery from faults.
+ * The built-in benchmarks of {@code kingcobra bench}, which measure throughput, latency and recovery from faults.
  *
- * <p>Start reading at {@link BenchCommand}. {@code Section} lists the benchmarks, and {@code BenchRun} collects their
+ * <p>Start reading at {@link Section}, which lists the benchmarks. {@link BenchRun} collects their
  * results. The main subpackages are:
  *
  * <ul>
- *   <li>{@code measure} for load generators and statistics, and {@code report} for the output.
+ *   <li>{@code measure} for load generators and statistics, and {@code report} for the results.
  *   <li>{@code compare} for comparisons between systems, and {@code peer} for the unmodified BFT-SMaRt library.
  *   <li>{@code kill} for crash tests with real processes, and {@code jmh} for microbenchmarks.
  * </ul>

@@ -24,7 +24,6 @@ import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.cli.UsageException;
 import site.ycsb.DB;
 
 /** The class paths of the measured systems. */
@@ -38,9 +37,13 @@ public final class ClassPaths {
         return System.getProperty("java.class.path");
     }
 
-    /** Another build: a checkout that its launcher has built, or the class path of its command line. */
-    public static String other(String given) throws UsageException {
-        String expected = "invalid --against: expected a checkout that is built by its './kingcobra version', or the "
+    /**
+     * Another build: a checkout that its launcher has built, or the class path of its command line.
+     *
+     * @throws IllegalArgumentException if it is neither
+     */
+    public static String other(String given) {
+        String expected = "expected a checkout that is built by its './kingcobra version', or the "
                 + "class path of a build, got " + SafeText.of(given);
         try {
             String classPath = Files.exists(Path.of(given, "kingcobra")) ? ofCheckout(Path.of(given)) : given;
@@ -51,12 +54,12 @@ public final class ClassPaths {
             }
             try (URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), null)) {
                 if (loader.findResource("org/kingcobra/bft/Replicas.class") == null) {
-                    throw new UsageException(expected);
+                    throw new IllegalArgumentException(expected);
                 }
             }
             return classPath;
         } catch (IOException e) {
-            throw new UsageException(expected + ": " + SafeText.line(e.toString()));
+            throw new IllegalArgumentException(expected + ": " + SafeText.line(e.toString()), e);
         }
     }
 

@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
  * @param written the value of a swap, which no other swap has; 0 for a read
  * @param found the value that the register had; empty if there was no answer
  */
-record RegisterCall(long register, long written, long calledMicros, long endedMicros, Optional<Long> found) {
+public record RegisterCall(long register, long written, long calledMicros, long endedMicros, Optional<Long> found) {
     private static final Pattern LINE = Pattern.compile("(read -?\\d+ 0|swap -?\\d+ [1-9]\\d*)( -?\\d+){2} (\\d+|\\?)");
 
-    RegisterCall {
+    public RegisterCall {
         checkArgument(calledMicros <= endedMicros, "expected an end after %s, got %s", calledMicros, endedMicros);
     }
 
-    static RegisterCall parse(String line) {
+    public static RegisterCall parse(String line) {
         checkArgument(LINE.matcher(line).matches(), "expected a line of kingcobra bench record, got '%s'", line);
         String[] words = line.split(" ", -1);
         return new RegisterCall(
@@ -30,11 +30,11 @@ record RegisterCall(long register, long written, long calledMicros, long endedMi
                 words[5].equals("?") ? Optional.empty() : Optional.of(Long.parseLong(words[5])));
     }
 
-    boolean isSwap() {
+    public boolean isSwap() {
         return written != 0;
     }
 
-    String line() {
+    public String line() {
         String answer = found.map(String::valueOf).orElse("?");
         return Joiner.on(' ').join(isSwap() ? "swap" : "read", register, written, calledMicros, endedMicros, answer);
     }

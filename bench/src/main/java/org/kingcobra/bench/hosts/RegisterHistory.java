@@ -14,14 +14,14 @@ import org.kingcobra.sim.internal.check.Linearizability.Sequential;
 import org.kingcobra.sim.internal.check.Linearizability.Verdict;
 
 /** The calls of all clients of {@link SwapRegisters}, with the times of one clock. */
-record RegisterHistory(List<RegisterCall> calls) {
+public record RegisterHistory(List<RegisterCall> calls) {
     private static final long STEPS_MAX = 20_000_000;
 
     /**
      * Leaves out each unanswered call whose value nobody has found, since each would double the search. Only another
      * unanswered call can follow such a swap directly, so the verdict stays the same.
      */
-    Verdict verdict() {
+    public Verdict verdict() {
         Set<Long> found = calls.stream().flatMap(call -> call.found().stream()).collect(toSet());
         List<Operation<RegisterCall, Long>> operations = calls.stream()
                 .filter(call -> call.found().isPresent() || (call.isSwap() && found.contains(call.written())))
@@ -35,7 +35,7 @@ record RegisterHistory(List<RegisterCall> calls) {
     }
 
     /** A copy in which one read misses one swap that ended before its call. It is empty if no read follows a swap. */
-    Optional<RegisterHistory> withStaleRead() {
+    public Optional<RegisterHistory> withStaleRead() {
         Map<Long, RegisterCall> swaps = new HashMap<>();
         calls.stream()
                 .filter(call -> call.isSwap() && call.found().isPresent())

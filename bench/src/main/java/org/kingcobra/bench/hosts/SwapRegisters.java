@@ -7,14 +7,14 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 
 /** Registers that begin at 0. A write returns the previous value, so a history shows each lost or repeated write. */
-final class SwapRegisters {
+public final class SwapRegisters {
     private static final Content INITIAL = new Content(0);
 
-    record SwapRegister(long register, long value, ByteString filler) implements Command<Content> {}
+    public record SwapRegister(long register, long value, ByteString filler) implements Command<Content> {}
 
-    record ReadRegister(long register) implements Query<Content> {}
+    public record ReadRegister(long register) implements Query<Content> {}
 
-    record Content(long value) {}
+    public record Content(long value) {}
 
     SwapRegisters(Definition service) {
         ServiceMap<Long, Content> contents = service.map("contents", Long.class, Content.class);

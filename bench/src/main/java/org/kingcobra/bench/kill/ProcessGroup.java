@@ -50,12 +50,18 @@ public final class ProcessGroup implements AutoCloseable {
     private final List<Client> clients = new ArrayList<>();
     private final int[] starts = new int[REPLICAS];
     private final Thread onExit = new Thread(this::remove);
+    private final Class<?> server;
     private final Class<? extends Supplier<List<Mount>>> services;
     private final Durability durability;
     private final GroupConfig config;
 
-    /** Writes the group's files. No process runs before {@link #startAll}. */
-    public ProcessGroup(Class<? extends Supplier<List<Mount>>> services, Durability durability) {
+    /**
+     * Writes the group's files. No process runs before {@link #startAll}.
+     *
+     * @param server a main class that has the command {@code replica}
+     */
+    public ProcessGroup(Class<?> server, Class<? extends Supplier<List<Mount>>> services, Durability durability) {
+        this.server = server;
         this.services = services;
         this.durability = durability;
         this.config = GroupConfig.create(folder.path(), freeAddresses());
@@ -91,7 +97,7 @@ public final class ProcessGroup implements AutoCloseable {
     }
 
     /** Starts a replica with another release of the services. */
-    void start(int id, Class<? extends Supplier<List<Mount>>> release) {
+    public void start(int id, Class<? extends Supplier<List<Mount>>> release) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -102,7 +108,7 @@ public final class ProcessGroup implements AutoCloseable {
                 "-Xmx2g", "-Djava.io.tmpdir=" + folder.path())); // A killed JVM leaves its native libraries there.
         command.addAll(Splitter.on(' ').omitEmptyStrings().splitToList(System.getProperty(JAVA_OPTIONS, "")));
         command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), "org.kingcobra.server.KingCobra", "replica"));
+                List.of("-cp", System.getProperty("java.class.path"), server.getName(), "replica"));
         command.addAll(List.of("--config", groupFile().toString(), "--id", "" + id));
         command.addAll(List.of("--data", data(id).toString(), "--service", release.getName()));
         command.addAll(List.of("--durability", durability.name()));
@@ -132,7 +138,7 @@ public final class ProcessGroup implements AutoCloseable {
     }
 
     /** SIGTERM. */
-    void stop(int id) {
+    public void stop(int id) {
         process(id).destroy();
         if (process(id)
                 .onExit()
@@ -171,12 +177,12 @@ public final class ProcessGroup implements AutoCloseable {
         return isUsed;
     }
 
-    Path groupFile() {
+    public Path groupFile() {
         return folder.path().resolve(GroupConfig.FILE_NAME);
     }
 
     /** Waits until a replica ends by itself, and returns its output. */
-    List<String> awaitExit(int id) {
+    public List<String> awaitExit(int id) {
         process(id)
                 .onExit()
                 .orTimeout(LEVEL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -250,7 +256,7 @@ public final class ProcessGroup implements AutoCloseable {
         return Collections.frequency(logLines(id), "replica " + id + " is ready") >= starts[id];
     }
 
-    List<String> logLines(int id) {
+    public List<String> logLines(int id) {
         try {
             return Files.readAllLines(log(id));
         } catch (IOException e) {

@@ -47,10 +47,10 @@ import site.ycsb.Status;
  */
 @SuppressWarnings({"JdkObsolete", "NonApiType"}) // YCSB's signatures have Vector and HashMap
 public final class KingCobraBinding extends DB {
-    static final String CONFIG = "kingcobra.config";
-    static final String KEYS = "kingcobra.keys";
-    static final String IDENTITY = "kingcobra.identity";
-    static final String STOP_ON_ERROR = "kingcobra.stoponerror";
+    public static final String CONFIG = "kingcobra.config";
+    public static final String KEYS = "kingcobra.keys";
+    public static final String IDENTITY = "kingcobra.identity";
+    public static final String STOP_ON_ERROR = "kingcobra.stoponerror";
 
     private static final Status UNKNOWN_OUTCOME =
             new Status("UNKNOWN_OUTCOME", "The command timed out, and may still run.");

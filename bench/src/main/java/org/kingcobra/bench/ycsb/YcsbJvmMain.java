@@ -19,10 +19,10 @@ import site.ycsb.DBException;
 
 /** The program in the JVM of one system. A request is {@code insert WORKLOAD NANOS} or {@code run WORKLOAD NANOS}. */
 public final class YcsbJvmMain {
-    static final String KINGCOBRA = "kingcobra";
-    static final String JRAFT = "jraft";
-    static final String INSERT = "insert";
-    static final String RUN = "run";
+    public static final String KINGCOBRA = "kingcobra";
+    public static final String JRAFT = "jraft";
+    public static final String INSERT = "insert";
+    public static final String RUN = "run";
 
     private YcsbJvmMain() {}
 

@@ -4,7 +4,7 @@ import com.google.common.base.Splitter;
 import java.util.Properties;
 
 /** YCSB's six core workloads, in the order that YCSB recommends: those that insert records come last. */
-enum YcsbWorkload {
+public enum YcsbWorkload {
     A("50 % reads, 50 % updates", "readproportion=0.5 updateproportion=0.5"),
     B("95 % reads, 5 % updates", "readproportion=0.95 updateproportion=0.05"),
     C("only reads", "readproportion=1"),
@@ -18,7 +18,7 @@ enum YcsbWorkload {
     private static final String DEFAULTS =
             "readproportion=0 updateproportion=0 requestdistribution=zipfian table=usertable";
 
-    final String title;
+    public final String title;
     private final String settings;
 
     YcsbWorkload(String title, String settings) {

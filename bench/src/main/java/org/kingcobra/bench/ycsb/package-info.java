@@ -2,8 +2,8 @@
  * Runs the Yahoo! Cloud Serving Benchmark (YCSB) against KingCobra.
  *
  * <p>Start with {@link KingCobraBinding}, the YCSB database binding, whose reads and scans are linearizable. It calls
- * {@link RecordStore}, a replicated service with YCSB's data model. {@link YcsbCommand} implements {@code kingcobra
- * bench ycsb}, which runs each system in a separate JVM. See {@code docs/how-to/run-ycsb.md}.
+ * {@link RecordStore}, a replicated service with YCSB's data model. {@link YcsbJvmMain} runs each system in a
+ * separate JVM. See {@code docs/how-to/run-ycsb.md}.
  */
 @NullMarked
 package org.kingcobra.bench.ycsb;

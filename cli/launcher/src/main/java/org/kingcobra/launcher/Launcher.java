@@ -1,8 +1,8 @@
 package org.kingcobra.launcher;
 
-import org.kingcobra.bench.BenchCommand;
 import org.kingcobra.cli.CommandGroup;
 import org.kingcobra.cli.CommandRunner;
+import org.kingcobra.cli.bench.BenchCommand;
 import org.kingcobra.cli.sim.SimCommand;
 import org.kingcobra.tools.Tools;
 

@@ -2,6 +2,8 @@ package org.kingcobra.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.structure.Poms.ROOT;
+import static org.kingcobra.structure.Poms.texts;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,19 +24,7 @@ import org.xml.sax.InputSource;
 
 /** The BOM has no parent, so it repeats facts of the root POM. This test keeps the two in step. */
 class BomTest {
-    private static final Path ROOT = Path.of("../..");
     private static final Path BOM = ROOT.resolve("bft-core/bom");
-
-    /** The texts of the elements at a path such as {@code modules/module}, in the POM of a folder. */
-    private static List<String> texts(Path folder, String path) throws XPathExpressionException {
-        String anyNamespace = "/*/" + path.replaceAll("[^/]+", "*[local-name()='$0']");
-        InputSource pom = new InputSource(folder.resolve("pom.xml").toUri().toString());
-        NodeList nodes =
-                (NodeList) XPathFactory.newInstance().newXPath().evaluate(anyNamespace, pom, XPathConstants.NODESET);
-        return IntStream.range(0, nodes.getLength())
-                .mapToObj(i -> nodes.item(i).getTextContent().strip().replaceAll("\\s+", " "))
-                .toList();
-    }
 
     @Test
     void theBomListsExactlyThePublishedJars() throws XPathExpressionException {

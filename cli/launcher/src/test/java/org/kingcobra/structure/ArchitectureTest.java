@@ -16,6 +16,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
+import com.google.common.graph.GraphBuilder;
+import com.google.common.graph.Graphs;
+import com.google.common.graph.MutableGraph;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -39,6 +42,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import javax.xml.xpath.XPathExpressionException;
 import org.apiguardian.api.API;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -254,6 +258,31 @@ class ArchitectureTest {
         slices().matching(ROOT + "(**)").should().beFreeOfCycles().check(all);
     }
 
+    /** The POMs also cover the tests and the profiles. Since cli uses every other folder, none of them may use it. */
+    @Test
+    void topLevelFoldersFormNoCycle() throws XPathExpressionException {
+        List<String> modules = Poms.texts(Poms.ROOT, "/modules/module");
+        Map<String, Path> folders = new TreeMap<>();
+        for (String module : modules) {
+            folders.put(Poms.texts(Poms.ROOT.resolve(module), "artifactId").get(0), Path.of(module).getName(0));
+        }
+        MutableGraph<Path> uses = GraphBuilder.directed().build();
+        for (String module : modules) {
+            Path folder = Path.of(module).getName(0);
+            for (String parent : List.of("", "profiles/profile/")) {
+                Poms.texts(Poms.ROOT.resolve(module), parent + "dependencies/dependency/artifactId").stream()
+                        .map(artifact -> folders.getOrDefault(artifact, folder))
+                        .filter(used -> !used.equals(folder))
+                        .forEach(used -> uses.putEdge(folder, used));
+            }
+        }
+        assertEquals(
+                Set.of(),
+                Sets.filter(uses.edges(), use -> Graphs.reachableNodes(uses, use.target()).contains(use.source())),
+                "These dependencies form a cycle. Move the shared code into the lower folder.");
+        assertEquals(Set.copyOf(folders.values()), Graphs.reachableNodes(uses, Path.of("cli")));
+    }
+
     @Test
     void eachPackageOfTheCoreUsesOnlyThoseBelowIt() {
         Map<String, String> layers =
@@ -295,6 +324,7 @@ class ArchitectureTest {
             io.netty..                          | bft.internal.net bft.internal.bftsmart http.. cli.. bench..
             site.ycsb..                         | bench.ycsb bench.compare
             io.micrometer..                     | bft.metrics http.. cli.. bench.compare
+            picocli..                           | cli.. server tools
             com.hivemq..                        | cli.mqtt
             ch.qos.logback..                    | cli
             ..parquet..                         | cli.table

@@ -16,7 +16,7 @@ import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.RefusedException;
 
 /** Classifies what operations throw, and counts each reason. It is thread-safe. */
-final class Failures {
+public final class Failures {
     private static final int REASONS_MAX = 50;
 
     /**
@@ -25,13 +25,13 @@ final class Failures {
      * @param reason the status of a refusal, or the class of an exception
      * @param example the first message
      */
-    record Cause(String outcome, String reason, long count, String example) {}
+    public record Cause(String outcome, String reason, long count, String example) {}
 
     private final Map<String, Cause> causes = new LinkedHashMap<>();
 
     /** Runs an operation and returns what it throws. An exception of the client is unwrapped, as from a future's {@code join}. */
     @SuppressWarnings("IllegalCatch") // no failure of the user's code ends a measurement
-    static Optional<Throwable> of(Runnable operation) {
+    public static Optional<Throwable> of(Runnable operation) {
         try {
             operation.run();
             return Optional.empty();
@@ -72,7 +72,7 @@ final class Failures {
         onEnd.accept(ending);
     }
 
-    static Cause sum(Cause first, Cause second) {
+    public static Cause sum(Cause first, Cause second) {
         return new Cause(first.outcome(), first.reason(), first.count() + second.count(), first.example());
     }
 

@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.BenchRun;
-import org.kingcobra.bench.BrokerBaseline;
 import org.kingcobra.bench.Comparison;
 import org.kingcobra.bench.Scale;
 import org.kingcobra.bench.Section;
@@ -29,6 +28,7 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.server.KingCobra;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -170,7 +170,7 @@ public final class BenchCommand implements Callable<Integer> {
     private int measureLibrary() throws UsageException {
         checkOptions();
         Comparison.Settings settings = new Comparison.Settings(
-                against == null ? Optional.empty() : Optional.of(ClassPaths.other(against)),
+                otherBuild(),
                 payloadBytes == null ? List.of() : List.of(payloadBytes.toString()),
                 html != null,
                 notice -> spec.commandLine().getErr().println("kingcobra: " + notice));
@@ -180,6 +180,14 @@ public final class BenchCommand implements Callable<Integer> {
             OutputFile.write(html, BenchPage.of(report));
         }
         return ExitCode.OK;
+    }
+
+    private Optional<String> otherBuild() throws UsageException {
+        try {
+            return Optional.ofNullable(against).map(ClassPaths::other);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("invalid --against: " + e.getMessage());
+        }
     }
 
     /** The parts and rows to measure. */
@@ -265,9 +273,7 @@ public final class BenchCommand implements Callable<Integer> {
                 print(String.join("\n", sentences) + "\n\n");
             }
         });
-        List<BenchRow> rows = benchRun.run(settings);
-        rows.replaceAll(BrokerBaseline::compared);
-        rows.add(BrokerBaseline.row());
+        List<BenchRow> rows = benchRun.run(settings, KingCobra.class);
         return new Report(machine, engine, scale.pace(), rows, benchRun.figures(), summary);
     }
 

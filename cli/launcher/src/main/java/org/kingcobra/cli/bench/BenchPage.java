@@ -22,7 +22,7 @@ import org.kingcobra.picture.CurveChart.Point;
 import org.kingcobra.picture.HtmlReport;
 
 /** The report as one page: throughput against latency, the cost of larger groups, and all rows. */
-public final class BenchPage {
+final class BenchPage {
     private static final Pattern LOAD_ROW = Pattern.compile("([a-z]+)-(tls|fsync|nosync)-\\d+");
     private static final List<String> SYSTEMS = List.of("kingcobra", "ratis", "jraft", "bftsmart", "other");
     private static final List<String> NAMES = List.of("KingCobra", "Ratis", "SOFAJRaft", "BFT-SMaRt", "other build");
@@ -30,7 +30,7 @@ public final class BenchPage {
 
     private BenchPage() {}
 
-    public static String of(Report report) {
+    static String of(Report report) {
         List<String> pictures = new ArrayList<>();
         List<Curve> loads = loadCurves(report.rows());
         if (!loads.isEmpty()) {

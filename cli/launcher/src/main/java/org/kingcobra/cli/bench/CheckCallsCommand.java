@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
                 + " must have run on one machine.",
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class CheckCallsCommand implements Callable<Integer> {
+final class CheckCallsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 

@@ -23,6 +23,7 @@ import org.kingcobra.bench.report.TextTable;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.server.KingCobra;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -97,7 +98,7 @@ final class FaultsCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "invalid options: expected a count, seconds and percent of at least 1");
         }
-        try (ProcessGroup group = new ProcessGroup(ProcessSection.class, Durability.DURABLE)) {
+        try (ProcessGroup group = new ProcessGroup(KingCobra.class, ProcessSection.class, Durability.DURABLE)) {
             var unused = group.startAll();
             NumberedLoad numbers = new NumberedLoad(
                     Stream.generate(() -> group.client(Identities.generate(), ProcessSection.UNDER_FAULTS))

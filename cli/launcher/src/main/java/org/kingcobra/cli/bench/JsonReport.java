@@ -15,9 +15,9 @@ import org.kingcobra.bench.report.Report;
 import org.kingcobra.cli.JsonOutput;
 
 /** The report as one JSON object. docs/reference/benchmarks.md lists its fields. */
-public final class JsonReport {
-    public static final String SCHEMA = "kingcobra.bench";
-    public static final int VERSION = 1;
+final class JsonReport {
+    static final String SCHEMA = "kingcobra.bench";
+    static final int VERSION = 1;
 
     private record Json(
             String schema,
@@ -59,7 +59,7 @@ public final class JsonReport {
 
     private JsonReport() {}
 
-    public static String of(Report report) {
+    static String of(Report report) {
         return JsonOutput.of(new Json(
                 SCHEMA,
                 VERSION,

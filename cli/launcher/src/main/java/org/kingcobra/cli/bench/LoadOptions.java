@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** The options of {@code kingcobra bench} that measure a user's operation. */
-public final class LoadOptions {
+final class LoadOptions {
     private static final int CONCURRENCY_MAX = 10_000;
     private static final int CLIENTS_MAX = 1_000;
 
@@ -129,7 +129,7 @@ public final class LoadOptions {
     }
 
     /** Shortens the times that the user has not set. */
-    public void shorten() {
+    void shorten() {
         duration = requireNonNullElse(duration, Duration.ofSeconds(3));
         warmup = requireNonNullElse(warmup, Duration.ofSeconds(10));
     }

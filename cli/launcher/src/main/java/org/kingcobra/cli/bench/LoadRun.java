@@ -45,7 +45,7 @@ import org.kingcobra.picture.HtmlReport;
  * <p>The calling thread collects an interval each second. A {@link Pacer} starts the operations on a thread pool. After Ctrl-C, a shutdown
  * hook keeps the JVM alive until the calling thread has reported what was measured.
  */
-public final class LoadRun {
+final class LoadRun {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration EXIT_WAIT_MAX = Duration.ofSeconds(30);
 
@@ -69,14 +69,14 @@ public final class LoadRun {
     private volatile boolean hasBegun;
     private volatile boolean isInterrupted;
 
-    public LoadRun(LoadOptions options, PrintWriter out, PrintWriter err) {
+    LoadRun(LoadOptions options, PrintWriter out, PrintWriter err) {
         this.options = options;
         this.out = out;
         this.err = err;
     }
 
     /** Measures, prints the report, and returns the exit status. */
-    public int run(boolean json, @Nullable Path html) throws UsageException {
+    int run(boolean json, @Nullable Path html) throws UsageException {
         options.check();
         UserOperation operation = UserOperation.load(options.operation, options.services);
         Machine machine = Machine.here();

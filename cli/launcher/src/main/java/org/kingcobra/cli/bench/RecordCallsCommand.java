@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class RecordCallsCommand implements Callable<Integer> {
+final class RecordCallsCommand implements Callable<Integer> {
     /** Each minute a new register replaces the oldest, because the check's memory is quadratic in a register's calls. */
     private static final int REGISTERS_IN_USE = 3;
 

@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 on success, 2 for invalid usage, 3 if any operation fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class YcsbCommand implements Callable<Integer> {
+final class YcsbCommand implements Callable<Integer> {
     /** Options replace these properties, or only YCSB's own client reads them. */
     private static final String UNSUPPORTED =
             "recordcount|threadcount|operationcount|maxexecutiontime|target|insertstart|insertcount"

@@ -14,14 +14,13 @@ import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.CpuTime;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.Window;
-import org.kingcobra.bench.measure.Windows;
 import org.kingcobra.bench.report.Report;
 import org.kingcobra.bench.report.Summary;
 
 class BenchPageTest {
     private static BenchRow row(String name, int clients, int replicas, int linkMillis, long latencyMillis) {
         Window window =
-                Windows.of(clients * 1_000L / latencyMillis, latencyMillis).withCpu(new CpuTime(2_000_000_000, 0));
+                Reports.window(clients * 1_000L / latencyMillis, latencyMillis).withCpu(new CpuTime(2_000_000_000, 0));
         return new BenchRow(name, "title", "operations", List.of(window), List.of())
                 .with(ImmutableMap.of("clients", clients, "replicas", replicas, "linkMillis", linkMillis));
     }

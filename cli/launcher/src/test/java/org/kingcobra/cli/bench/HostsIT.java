@@ -38,10 +38,10 @@ class HostsIT {
         Path launcher = Files.writeString(folder.resolve("kingcobra"), """
                 #!/bin/sh
                 exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC $KINGCOBRA_JAVA_OPTIONS \
-                    org.kingcobra.cli.TestedCommands "$@"
+                    org.kingcobra.launcher.Launcher "$@"
                 """);
         assertTrue(launcher.toFile().setExecutable(true));
-        ProcessBuilder script = new ProcessBuilder(Splitter.on(' ').splitToList("./hosts.sh " + arguments));
+        ProcessBuilder script = new ProcessBuilder(Splitter.on(' ').splitToList("../../bench/hosts.sh " + arguments));
         script.environment().put("KINGCOBRA", launcher.toString());
         script.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         return PrivilegedScript.pass(script, folder);

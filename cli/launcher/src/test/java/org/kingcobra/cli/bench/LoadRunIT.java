@@ -25,6 +25,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.TestedCommands;
+import org.kingcobra.launcher.Launcher;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.shop.Inventory;
@@ -121,7 +122,7 @@ class LoadRunIT {
                 LoopbackGroup.in(folder).start(Services.mount(Inventory::new)).awaitReady()) {
             Process process = ChildJvm.quick()
                     .command(
-                            TestedCommands.class,
+                            Launcher.class,
                             "bench",
                             "--config=" + group.config.keyFolder().resolve(GroupConfig.FILE_NAME),
                             "--operation=shop.Restocking",

@@ -31,6 +31,7 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.server.KingCobra;
 
 /** Four processes get a release whose service has a further command and a further collection (docs/how-to/upgrade.md). */
 public class RollingUpgradeIT {
@@ -38,7 +39,7 @@ public class RollingUpgradeIT {
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final Reply UNKNOWN = Reply.malformed("unknown command");
 
-    private final ProcessGroup group = new ProcessGroup(OldRelease.class, Durability.DURABLE);
+    private final ProcessGroup group = new ProcessGroup(KingCobra.class, OldRelease.class, Durability.DURABLE);
 
     public static final class OldRelease implements Supplier<List<Mount>> {
         @Override
