@@ -26,7 +26,6 @@
         <dependency>
             <groupId>org.kingcobra</groupId>
             <artifactId>bench-harness</artifactId>
-            <version>${project.version}</version>
         </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>
@@ -43,11 +42,6 @@
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-registry-prometheus</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.awaitility</groupId>
-            <artifactId>awaitility</artifactId>
-            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.hdrhistogram</groupId>

@@ -11,15 +11,10 @@
     </parent>
     <artifactId>bench-harness</artifactId>
     <name>KingCobra :: bench-harness</name>
-    <description>Load generation, latency statistics and reports for the benchmarks.</description>
+    <description>Load tests of a service: latency at a fixed rate, and the maximum throughput.</description>
 
     <properties>
         <module.name>org.kingcobra.bench.harness</module.name>
-        <!-- this module is not published -->
-        <maven.deploy.skip>true</maven.deploy.skip>
-        <maven.source.skip>true</maven.source.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <gpg.skip>true</gpg.skip>
     </properties>
 
     <dependencies>

@@ -67,6 +67,11 @@
             </dependency>
             <dependency>
                 <groupId>org.kingcobra</groupId>
+                <artifactId>bench-harness</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
                 <artifactId>cli-server</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -34,6 +34,10 @@
         </dependency>
         <dependency>
             <groupId>org.kingcobra</groupId>
+            <artifactId>bench-harness</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
             <artifactId>kingcobra-spring-boot-starter</artifactId>
         </dependency>
     </dependencies>
@@ -152,7 +156,7 @@
                                 </copy>
                                 <exec executable="${gradle.executable}" dir="${copy}" failonerror="true">
                                     <arg value="-Dmaven.repo.local=${project.build.directory}/repository"/>
-                                    <arg line="--no-daemon --warning-mode=fail test run"/>
+                                    <arg line="--no-daemon --warning-mode=fail test run benchmark"/>
                                 </exec>
                             </target>
                         </configuration>

@@ -46,7 +46,8 @@ public final class BenchRun {
     private final Consumer<String> progress;
 
     /** The summary receives its three sentences as soon as they are known. */
-    public BenchRun(Scale scale, String engine, List<String> only, Consumer<String> progress, Consumer<List<String>> summary) {
+    public BenchRun(
+            Scale scale, String engine, List<String> only, Consumer<String> progress, Consumer<List<String>> summary) {
         this.engine = engine;
         this.only = only;
         this.scale = scale;

@@ -41,7 +41,8 @@ public final class Comparison implements AutoCloseable {
      * @param hasCurves whether to measure enough numbers of clients for a curve
      * @param notices receives notes for the user, even if no progress is shown
      */
-    public record Settings(Optional<String> other, List<String> serviceOptions, boolean hasCurves, Consumer<String> notices) {}
+    public record Settings(
+            Optional<String> other, List<String> serviceOptions, boolean hasCurves, Consumer<String> notices) {}
 
     /** A system, in the order of the rows. The last is compared to the others. */
     private enum Rival {

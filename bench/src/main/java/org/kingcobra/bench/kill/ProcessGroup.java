@@ -107,8 +107,7 @@ public final class ProcessGroup implements AutoCloseable {
         command.addAll(List.of(
                 "-Xmx2g", "-Djava.io.tmpdir=" + folder.path())); // A killed JVM leaves its native libraries there.
         command.addAll(Splitter.on(' ').omitEmptyStrings().splitToList(System.getProperty(JAVA_OPTIONS, "")));
-        command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), server.getName(), "replica"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), server.getName(), "replica"));
         command.addAll(List.of("--config", groupFile().toString(), "--id", "" + id));
         command.addAll(List.of("--data", data(id).toString(), "--service", release.getName()));
         command.addAll(List.of("--durability", durability.name()));

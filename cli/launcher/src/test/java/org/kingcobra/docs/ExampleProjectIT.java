@@ -36,6 +36,18 @@ class ExampleProjectIT {
     }
 
     @Test
+    void theBenchmarkOfTheGuideMeasuresTheService() throws IOException, ReflectiveOperationException {
+        String source = Files.readString(SOURCES.resolve("test/java/com/example/TicketsBenchmark.java"));
+        String code = source.substring(source.indexOf("public final class"));
+        assertTrue(code.lines().count() <= 15, code);
+        assertTrue(Files.readString(Path.of("../../docs/how-to/measure.md")).contains(code), code);
+
+        String result = project.run("com.example.TicketsBenchmark", "PT0.2S");
+        assertTrue(
+                result.startsWith("200.0 offered/s") && result.contains("p99") && !result.contains("failures"), result);
+    }
+
+    @Test
     void theSimTestPasses() throws ClassNotFoundException {
         project.assertPasses("com.example.TicketsTest");
     }

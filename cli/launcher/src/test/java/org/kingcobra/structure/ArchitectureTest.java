@@ -61,7 +61,7 @@ class ArchitectureTest {
     private static final Path PUBLIC_TYPES = Path.of("../../docs/reference/public-types.txt");
 
     private static final String SERVICES = "mac.. request.. court.. fusion..";
-    private static final String LIBRARIES = "bft.. http.. sim.. advice.. " + SERVICES;
+    private static final String LIBRARIES = "bft.. http.. sim.. advice.. bench.load bench.measure " + SERVICES;
 
     /** The code of bft-core that must give equal effects for equal input, on every replica. */
     private static final String REPLICATED_CORE = "bft bft.model bft.state bft.schema bft.service bft.time "
@@ -264,7 +264,9 @@ class ArchitectureTest {
         List<String> modules = Poms.texts(Poms.ROOT, "/modules/module");
         Map<String, Path> folders = new TreeMap<>();
         for (String module : modules) {
-            folders.put(Poms.texts(Poms.ROOT.resolve(module), "artifactId").get(0), Path.of(module).getName(0));
+            folders.put(
+                    Poms.texts(Poms.ROOT.resolve(module), "artifactId").get(0),
+                    Path.of(module).getName(0));
         }
         MutableGraph<Path> uses = GraphBuilder.directed().build();
         for (String module : modules) {
@@ -278,7 +280,9 @@ class ArchitectureTest {
         }
         assertEquals(
                 Set.of(),
-                Sets.filter(uses.edges(), use -> Graphs.reachableNodes(uses, use.target()).contains(use.source())),
+                Sets.filter(
+                        uses.edges(),
+                        use -> Graphs.reachableNodes(uses, use.target()).contains(use.source())),
                 "These dependencies form a cycle. Move the shared code into the lower folder.");
         assertEquals(Set.copyOf(folders.values()), Graphs.reachableNodes(uses, Path.of("cli")));
     }
@@ -324,7 +328,7 @@ class ArchitectureTest {
             io.netty..                          | bft.internal.net bft.internal.bftsmart http.. cli.. bench..
             site.ycsb..                         | bench.ycsb bench.compare
             io.micrometer..                     | bft.metrics http.. cli.. bench.compare
-            picocli..                           | cli.. server tools
+            picocli..                           | cli.. tools
             com.hivemq..                        | cli.mqtt
             ch.qos.logback..                    | cli
             ..parquet..                         | cli.table

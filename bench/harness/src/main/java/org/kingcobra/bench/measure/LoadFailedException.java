@@ -3,7 +3,7 @@ package org.kingcobra.bench.measure;
 import org.jspecify.annotations.Nullable;
 
 /** The measured system refused, answered wrongly or did not answer, so there is no result. */
-public final class LoadFailedException extends RuntimeException {
+public final class LoadFailedException extends IllegalStateException {
     public LoadFailedException(String message) {
         super(message);
     }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bench.load.LoadGenerator;
 import org.kingcobra.bench.measure.RateSweep;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -24,7 +25,6 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The options of {@code kingcobra bench} that measure a user's operation. */
 final class LoadOptions {
-    private static final int CONCURRENCY_MAX = 10_000;
     private static final int CLIENTS_MAX = 1_000;
 
     @Option(
@@ -162,7 +162,9 @@ final class LoadOptions {
                 "a --rate above 0 and of at most " + RateSweep.PER_SECOND_MAX);
         expect(!duration().isZero(), "a --duration above 0");
         expect(!timeout.isZero() && timeout.toDays() == 0, "a --timeout above 0 and below 24h");
-        expect(concurrency >= 1 && concurrency <= CONCURRENCY_MAX, "a --concurrency of 1 to " + CONCURRENCY_MAX);
+        expect(
+                concurrency >= 1 && concurrency <= LoadGenerator.CONCURRENCY_MAX,
+                "a --concurrency of 1 to " + LoadGenerator.CONCURRENCY_MAX);
         expect(
                 clients() >= Math.max(1, signers.size()) && clients() <= CLIENTS_MAX,
                 "1 to " + CLIENTS_MAX + " --clients, and at least one for each key");

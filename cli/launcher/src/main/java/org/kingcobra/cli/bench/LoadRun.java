@@ -1,7 +1,6 @@
 package org.kingcobra.cli.bench;
 
 import com.google.common.base.Stopwatch;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
@@ -11,20 +10,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bench.load.Failures;
+import org.kingcobra.bench.load.LoadGenerator;
+import org.kingcobra.bench.load.LoadMonitor;
+import org.kingcobra.bench.load.LoadResult;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.OpenLoop;
-import org.kingcobra.bench.measure.Pacer;
 import org.kingcobra.bench.measure.RateStep;
 import org.kingcobra.bench.measure.RateSweep;
 import org.kingcobra.bench.measure.Tally;
@@ -42,25 +39,15 @@ import org.kingcobra.picture.HtmlReport;
 /**
  * One measurement of a user's operation: it connects, warms up, runs one step for each rate, and reports.
  *
- * <p>The calling thread collects an interval each second. A {@link Pacer} starts the operations on a thread pool. After Ctrl-C, a shutdown
+ * <p>A {@link LoadGenerator} runs the operations, and the calling thread collects an interval each second. After Ctrl-C, a shutdown
  * hook keeps the JVM alive until the calling thread has reported what was measured.
  */
 final class LoadRun {
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration EXIT_WAIT_MAX = Duration.ofSeconds(30);
-
-    /** A cold JVM falls behind. The warm-up drops that backlog, so that it ends on time. */
-    private static final Duration WARMUP_BACKLOG_MAX = Duration.ofMillis(250);
-
-    /** A sweep warms up as fast as this many waiting callers can go, because a low rate leaves most code uncompiled. */
-    private static final int SWEEP_WARMUP_CONCURRENCY = 64;
-
-    private static final int SWEEP_WARMUP_PER_SECOND = 50_000;
 
     private final LoadOptions options;
     private final PrintWriter out;
     private final PrintWriter err;
-    private final List<Runnable> operations = new ArrayList<>();
     private final List<RateStep> results = new ArrayList<>();
     private final List<LoadReport.Step> steps = new ArrayList<>();
     private final List<LoadReport.Interval> intervals = new ArrayList<>();
@@ -85,13 +72,15 @@ final class LoadRun {
         try (LoadTarget target = new LoadTarget(options, this::notice)) {
             notice(options.startsGroup() ? "starting a temporary group" : "connecting to the group");
             GroupConfig config = target.open();
+            List<Runnable> operations = new ArrayList<>();
             for (Client client : target.clients()) {
                 operations.add(operation.prepare(client));
             }
             hasBegun = true;
-            warmUp();
+            LoadGenerator generator = generator(operations);
+            generator.warmUp(options.rates, new StepMonitor(null));
             Instant start = Instant.now();
-            boolean isComplete = measure(start);
+            boolean isComplete = measure(generator, start);
             if (steps.isEmpty()) {
                 throw new LoadFailedException("the run ended before anything was measured");
             }
@@ -118,30 +107,27 @@ final class LoadRun {
         }
     }
 
-    private void warmUp() {
-        if (!options.warmup().isZero()) {
-            OpenLoop.Plan plan = options.rates.isEmpty()
-                    ? new OpenLoop.Plan(
-                            SWEEP_WARMUP_PER_SECOND,
-                            options.warmup(),
-                            Math.min(options.concurrency, SWEEP_WARMUP_CONCURRENCY),
-                            WARMUP_BACKLOG_MAX)
-                    : new OpenLoop.Plan(
-                            Collections.max(options.rates), options.warmup(), options.concurrency, WARMUP_BACKLOG_MAX);
-            new Stage(plan, null).run();
-        }
+    /** The clients take turns. */
+    private LoadGenerator generator(List<Runnable> operations) {
+        AtomicLong calls = new AtomicLong();
+        Runnable inTurn = () -> operations
+                .get(Math.floorMod(calls.getAndIncrement(), operations.size()))
+                .run();
+        return LoadGenerator.of(inTurn)
+                .withWarmup(options.warmup())
+                .withDuration(options.duration())
+                .withTimeout(options.timeout)
+                .withConcurrency(options.concurrency);
     }
 
     /** Returns false if the generator or its log failed. The finished steps are still worth a report. */
-    private boolean measure(Instant start) {
+    private boolean measure(LoadGenerator generator, Instant start) {
         measured.start();
         try (IntervalLog log = new IntervalLog(options.hdrLog, start, options.rates.size() != 1)) {
             for (OptionalDouble rate = nextRate(); rate.isPresent() && !isInterrupted; rate = nextRate()) {
-                new Stage(
-                                new OpenLoop.Plan(
-                                        rate.getAsDouble(), options.duration(), options.concurrency, options.timeout),
-                                log)
-                        .run();
+                LoadResult result = generator.measure(rate.getAsDouble(), new StepMonitor(log));
+                results.add(result.step());
+                steps.add(LoadReport.Step.of(result.step(), result.causes()));
             }
             return true;
         } catch (IOException e) {
@@ -169,73 +155,33 @@ final class LoadRun {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }
 
-    /** The load at one rate. The warm-up has no log, and records nothing. */
-    private final class Stage {
-        private final OpenLoop.Plan plan;
+    /** Prints and records the intervals of one rate. The warm-up has no log, and records nothing. */
+    private final class StepMonitor implements LoadMonitor {
         private final @Nullable IntervalLog log;
         private final int number = steps.size() + 1;
-        private final Failures failures = new Failures();
+        private final long cpuNanosBefore = cpuNanos();
         private final double startSeconds = measured.elapsed().toNanos() / 1e9;
         private double lapSeconds;
 
-        Stage(OpenLoop.Plan plan, @Nullable IntervalLog log) {
-            this.plan = plan;
+        StepMonitor(@Nullable IntervalLog log) {
             this.log = log;
         }
 
-        void run() {
-            ExecutorService threads = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
-                    .setDaemon(true)
-                    .setNameFormat("load-%d")
-                    .build());
-            long cpuBefore = cpuNanos();
-            Pacer pacer = Pacer.start(
-                    plan,
-                    threads,
-                    (request, onEnd) -> failures.run(operations.get((int) (request % operations.size())), onEnd));
-            try {
-                watch(pacer);
-                double cores = (double) (cpuNanos() - cpuBefore) / pacer.elapsedNanos();
-                synchronized (failures) {
-                    // A temporary group shares this process, so the generator's part is unknown.
-                    RateStep result = pacer.end(
-                            options.startsGroup()
-                                    ? Double.NaN
-                                    : cores / Runtime.getRuntime().availableProcessors());
-                    if (log != null) {
-                        results.add(result);
-                        steps.add(LoadReport.Step.of(result, failures.causes()));
-                    }
-                }
-                endInterval(pacer);
-            } finally {
-                pacer.stopArrivals();
-                threads.shutdownNow(); // The interrupt withdraws unfinished calls.
-            }
+        @Override
+        public boolean isCancelled() {
+            return isInterrupted;
         }
 
-        private void watch(Pacer pacer) {
-            long endNanos = plan.duration().toNanos();
-            long deadlineNanos = endNanos + options.timeout.toNanos();
-            while (true) {
-                long tickNanos = (pacer.elapsedNanos() / INTERVAL_NANOS + 1) * INTERVAL_NANOS;
-                if (tickNanos == endNanos) {
-                    tickNanos += INTERVAL_NANOS / 2; // The last few answers need no interval of their own.
-                }
-                if (pacer.awaitDrained(Math.min(tickNanos, deadlineNanos)) || tickNanos >= deadlineNanos) {
-                    return;
-                } else if (isInterrupted) {
-                    pacer.stopArrivals();
-                    var unused = pacer.awaitDrained(pacer.elapsedNanos() + INTERVAL_NANOS);
-                    return;
-                }
-                endInterval(pacer);
-            }
+        @Override
+        public double cpuShare(long elapsedNanos) {
+            double cores = (double) (cpuNanos() - cpuNanosBefore) / elapsedNanos;
+            return options.startsGroup()
+                    ? Double.NaN
+                    : cores / Runtime.getRuntime().availableProcessors();
         }
 
-        private void endInterval(Pacer pacer) {
-            Tally lap = pacer.lap();
-            double seconds = pacer.elapsedNanos() / 1e9;
+        @Override
+        public void onInterval(OpenLoop.Plan plan, Tally lap, double seconds, int inFlight) {
             LoadReport.Interval interval = LoadReport.Interval.of(number, startSeconds + seconds, lap);
             StringBuilder line = new StringBuilder(String.format(
                     Locale.ROOT,
@@ -244,7 +190,7 @@ final class LoadRun {
                     seconds,
                     LoadReport.number(plan.duration().toMillis() / 1e3),
                     lap.count(Ending.OK),
-                    pacer.inFlight()));
+                    inFlight));
             if (log != null) {
                 log.add(number, startSeconds + lapSeconds, startSeconds + seconds, lap);
                 intervals.add(interval);

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.bench;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,27 +9,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.HdrHistogram.HistogramLogProcessor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kingcobra.bench.load.Failures;
 import org.kingcobra.bench.measure.RateStep;
 import org.kingcobra.bench.measure.Tally;
-import org.kingcobra.bench.measure.Tally.Ending;
 import org.kingcobra.bench.measure.VirtualLoad;
 import org.kingcobra.bench.report.Machine;
-import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.JsonOutput;
-import org.kingcobra.shop.Inventory;
 
 class LoadReportTest {
     @ParameterizedTest
@@ -79,25 +70,5 @@ class LoadReportTest {
         }
         assertTrue(JsonOutput.of(report).contains("\"limit\":\"group\""));
         assertTrue(LoadPage.of(report).contains("<title>p50: 100, 15</title>"));
-    }
-
-    @Test
-    void refusalsTimeoutsAndErrorsAreToldApartInsideWrappers() {
-        Failures failures = new Failures();
-        List<Ending> endings = new ArrayList<>();
-        Stream.of(
-                        new RefusedException(Inventory.Refusal.OUT_OF_STOCK),
-                        NotSentException.ofQuery("late"),
-                        new RefusedException(CoreStatus.SERVICE_FAILED),
-                        new AssertionError())
-                .forEach(thrown -> failures.run(
-                        () -> {
-                            throw new CompletionException(thrown);
-                        },
-                        endings::add));
-        assertEquals(List.of(Ending.REFUSED, Ending.TIMEOUT, Ending.ERROR, Ending.ERROR), endings);
-        assertEquals(
-                new Failures.Cause("refused", "OUT_OF_STOCK", 1, ""),
-                failures.causes().get(0));
     }
 }

@@ -30,11 +30,7 @@ final class Reports {
         Machine machine =
                 new Machine("Abacus", 2, 24_000, 6_000, "Linux 6.1 amd64", "Some VM 17.0.1+1", "Some Provider", 0.25);
         BenchRow peer = new BenchRow(
-                "bundled-closed-1-0",
-                TITLE,
-                "operations",
-                List.of(window(1_000, 1), window(3_000, 1)),
-                List.of());
+                "bundled-closed-1-0", TITLE, "operations", List.of(window(1_000, 1), window(3_000, 1)), List.of());
         BenchRow ours = new BenchRow(
                         "ours-closed-1-0",
                         TITLE,
@@ -47,7 +43,9 @@ final class Reports {
                 "fuse-10",
                 "fusions, N 10 tau 2",
                 "fusions",
-                List.of(new Window(20_000_000, SECOND_NANOS, noLatencies, 0), new Window(20_000_000, SECOND_NANOS, noLatencies, 20_000_000)),
+                List.of(
+                        new Window(20_000_000, SECOND_NANOS, noLatencies, 0),
+                        new Window(20_000_000, SECOND_NANOS, noLatencies, 20_000_000)),
                 List.of(new PeerRatio("gate", new Spread(2, 2, 2))));
         return new Report(
                 machine,
