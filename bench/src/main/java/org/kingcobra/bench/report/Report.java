@@ -26,7 +26,7 @@ public record Report(
     }
 
     /** A row's latency at a percentile over that of another row; empty where either has no latencies. */
-    Optional<Spread> latencyRatio(BenchRow row, String peer, int percentile) {
+    public Optional<Spread> latencyRatio(BenchRow row, String peer, int percentile) {
         return rows.stream()
                 .filter(other -> other.name().equals(peer))
                 .findFirst()

@@ -119,11 +119,11 @@ public final class TextTable {
                 + "]";
     }
 
-    static String times(double value) {
+    public static String times(double value) {
         return format(value > 0 && value < 0.01 ? "%.4f" : value < THREE_DIGITS ? "%.2f" : "%,.0f", value);
     }
 
-    static String number(double value) {
+    public static String number(double value) {
         return format(value < THREE_DIGITS ? "%.1f" : "%,.0f", value);
     }
 

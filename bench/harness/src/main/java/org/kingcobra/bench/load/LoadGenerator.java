@@ -141,8 +141,7 @@ public final class LoadGenerator {
     public LoadResult run(double perSecond) {
         checkArgument(
                 perSecond > 0 && perSecond <= RateSweep.PER_SECOND_MAX,
-                "expected a rate above 0 and of at most %s a second, got %s",
-                RateSweep.PER_SECOND_MAX,
+                "expected a rate above 0 and of at most " + RateSweep.PER_SECOND_MAX + " a second, got %s",
                 perSecond);
         warmUp(List.of(perSecond), LoadMonitor.NONE);
         return measure(perSecond, LoadMonitor.NONE);
