@@ -1,6 +1,7 @@
 package org.kingcobra.bench.measure;
 
-import com.google.common.base.Suppliers;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /** A load generator that runs for a given time. One thread calls it at a time. */
@@ -16,7 +17,11 @@ public interface Load {
 
     /** A load that is set up when it first runs. */
     static Load lazy(Supplier<Load> setUp) {
-        Supplier<Load> once = Suppliers.memoize(setUp::get);
-        return nanos -> once.get().measure(nanos);
+        AtomicReference<Load> once = new AtomicReference<>();
+        return nanos -> {
+            Load load = Objects.requireNonNullElseGet(once.get(), setUp);
+            once.set(load);
+            return load.measure(nanos);
+        };
     }
 }
