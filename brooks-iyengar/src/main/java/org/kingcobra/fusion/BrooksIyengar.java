@@ -2,6 +2,7 @@ package org.kingcobra.fusion;
 
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.AssumptionViolated;
 import org.kingcobra.fusion.FusionResult.Estimate;
@@ -66,7 +67,7 @@ public final class BrooksIyengar {
     }
 
     /** The estimate of a round before rounding; empty unless the round fuses. */
-    public static Optional<Fraction> exactEstimate(
+    public static Optional<Rational> exactEstimate(
             FusionParameters parameters, List<SensorReport> reports, Estimator estimator) {
         FusionScratch scratch = new FusionScratch(parameters.sensors());
         FusionResult result = fuse(parameters, reports, estimator, scratch);

@@ -1,6 +1,7 @@
 package org.kingcobra.fusion;
 
 import org.apiguardian.api.API;
+import org.kingcobra.bft.model.Rational;
 
 /**
  * Selects how fusion reduces the sensors' intervals to a single value, the point estimate.
@@ -36,13 +37,13 @@ public enum Estimator {
      * @return the bound, as a multiple of that half-width
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public Fraction errorMax(FusionParameters parameters) {
+    public Rational errorMax(FusionParameters parameters) {
         long tau = parameters.tau();
         long needed = parameters.needed();
         return switch (this) {
-            case BI_MIDPOINT -> Fraction.of(2).minus(Fraction.of(needed, (2 * tau + 1) * needed + tau * tau));
-            case LENGTH_WEIGHTED -> Fraction.of(tau == 0 ? 1 : 2);
-            case BOUNDS_MIDPOINT, FTI_MIDPOINT, MEDIAN -> Fraction.of(1);
+            case BI_MIDPOINT -> Rational.of(2).minus(Rational.of(needed, (2 * tau + 1) * needed + tau * tau));
+            case LENGTH_WEIGHTED -> Rational.of(tau == 0 ? 1 : 2);
+            case BOUNDS_MIDPOINT, FTI_MIDPOINT, MEDIAN -> Rational.of(1);
         };
     }
 }

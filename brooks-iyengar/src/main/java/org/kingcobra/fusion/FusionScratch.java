@@ -1,6 +1,7 @@
 package org.kingcobra.fusion;
 
 import java.util.Arrays;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Outcome;
 
 /**
@@ -228,13 +229,13 @@ public final class FusionScratch {
     }
 
     /** The estimate of the last fusion before rounding; allocates. */
-    public Fraction exactEstimate() {
+    public Rational exactEstimate() {
         return switch (estimator) {
             case BI_MIDPOINT -> RegionEstimates.exactMidpoints(regions);
             case LENGTH_WEIGHTED -> RegionEstimates.exactLengthWeighted(regions);
-            case BOUNDS_MIDPOINT -> Fraction.of(regions.boundLo() + regions.boundHi(), 2);
-            case FTI_MIDPOINT -> Fraction.of(faultTolerantLo + faultTolerantHi, 2);
-            case MEDIAN -> Fraction.of(medianNumerator, medianDenominator);
+            case BOUNDS_MIDPOINT -> Rational.of(regions.boundLo() + regions.boundHi(), 2);
+            case FTI_MIDPOINT -> Rational.of(faultTolerantLo + faultTolerantHi, 2);
+            case MEDIAN -> Rational.of(medianNumerator, medianDenominator);
         };
     }
 

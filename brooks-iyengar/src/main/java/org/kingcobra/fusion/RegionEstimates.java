@@ -1,6 +1,7 @@
 package org.kingcobra.fusion;
 
 import java.math.BigInteger;
+import org.kingcobra.bft.model.Rational;
 
 /**
  * Computes the two point estimates that are weighted averages over the regions in which enough intervals overlap. It
@@ -48,7 +49,7 @@ final class RegionEstimates {
         return Long.numberOfLeadingZeros(width) + Long.numberOfLeadingZeros(sensors) >= 2 * Long.SIZE - 62;
     }
 
-    static Fraction exactMidpoints(RegionSweep regions) {
+    static Rational exactMidpoints(RegionSweep regions) {
         BigInteger moment = BigInteger.ZERO;
         BigInteger weights = BigInteger.ZERO;
         for (int i = 0; i < regions.count(); i++) {
@@ -56,10 +57,10 @@ final class RegionEstimates {
             moment = moment.add(weight.multiply(BigInteger.valueOf(regions.lo(i) + regions.hi(i))));
             weights = weights.add(weight);
         }
-        return new Fraction(moment, weights.shiftLeft(1));
+        return new Rational(moment, weights.shiftLeft(1));
     }
 
-    static Fraction exactLengthWeighted(RegionSweep regions) {
+    static Rational exactLengthWeighted(RegionSweep regions) {
         BigInteger moment = BigInteger.ZERO;
         BigInteger area = BigInteger.ZERO;
         for (int i = 0; i < regions.count(); i++) {
@@ -68,7 +69,7 @@ final class RegionEstimates {
             moment = moment.add(piece.multiply(BigInteger.valueOf(regions.lo(i) + regions.hi(i))));
             area = area.add(piece);
         }
-        return area.signum() == 0 ? exactMidpoints(regions) : new Fraction(moment, area.shiftLeft(1));
+        return area.signum() == 0 ? exactMidpoints(regions) : new Rational(moment, area.shiftLeft(1));
     }
 
     private static long clamp(long value, RegionSweep regions) {

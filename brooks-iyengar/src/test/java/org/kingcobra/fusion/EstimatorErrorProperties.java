@@ -15,6 +15,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.Samples.Witnesses;
 
 /** How far an estimate can be from the truth, which is 0 here: {@link Estimator#errorMax} (docs/explanation/fusion.md, section 4.4). */
@@ -69,10 +70,11 @@ class EstimatorErrorProperties {
         }
         long widest = round.honest().stream().mapToLong(Interval::width).max().orElseThrow();
         for (Estimator estimator : Estimator.values()) {
-            Fraction error = BrooksIyengar.exactEstimate(parameters, reports, estimator)
+            Rational error = BrooksIyengar.exactEstimate(parameters, reports, estimator)
                     .orElseThrow()
                     .abs();
-            Fraction limit = estimator.errorMax(parameters).times(widest).dividedBy(2);
+            Rational limit =
+                    estimator.errorMax(parameters).times(Rational.of(widest)).dividedBy(Rational.of(2));
             assertTrue(error.compareTo(limit) <= 0, () -> estimator + " is off by " + error + ", more than " + limit);
         }
     }
@@ -104,11 +106,11 @@ class EstimatorErrorProperties {
             FusionParameters parameters, Estimator estimator, List<Interval> honest, List<Interval> faulty) {
         List<Interval> readings = new ArrayList<>(honest);
         readings.addAll(faulty);
-        Fraction error = Notation.exact(readings, parameters.tau(), estimator).abs();
-        Fraction limit = estimator.errorMax(parameters).times(HALF_WIDTH);
+        Rational error = Notation.exact(readings, parameters.tau(), estimator).abs();
+        Rational limit = estimator.errorMax(parameters).times(Rational.of(HALF_WIDTH));
         assertTrue(error.compareTo(limit) <= 0, () -> estimator + ": " + error + " above " + limit);
         assertTrue(
-                error.compareTo(limit.minus(Fraction.of(HALF_WIDTH / 1_000))) >= 0,
+                error.compareTo(limit.minus(Rational.of(HALF_WIDTH / 1_000))) >= 0,
                 () -> estimator + ": " + error + " far below " + limit);
     }
 
@@ -118,8 +120,8 @@ class EstimatorErrorProperties {
         String round = "[-2,0] [-2,0] [-2,0] [-1.9999,-1.9998]";
         assertEquals(List.of(), Notation.fuse(round, 1).accused());
         FusionParameters four = new FusionParameters(4, 1);
-        assertEquals(Fraction.of(17, 10), Estimator.BI_MIDPOINT.errorMax(four));
+        assertEquals(Rational.of(17, 10), Estimator.BI_MIDPOINT.errorMax(four));
         assertEquals(-1_699_895, Notation.fused(round, 1).estimate().value());
-        assertEquals(Fraction.of(-1), Notation.exact(round, 1, Estimator.BOUNDS_MIDPOINT));
+        assertEquals(Rational.of(-1), Notation.exact(round, 1, Estimator.BOUNDS_MIDPOINT));
     }
 }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Outcome;
 
 /** Claims that look true, each with the round that refutes it (docs/explanation/fusion.md, section 12), so that nobody builds on them. */
@@ -24,7 +25,7 @@ class FalseClaimsTest {
     @Test
     void theEstimateNeedNotLieInAnyRegion() {
         FusionResult.Fused result = fused("[4,9] [-1,6] [1,3]", 1);
-        assertEquals(Fraction.of(7, 2), exact("[4,9] [-1,6] [1,3]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(7, 2), exact("[4,9] [-1,6] [1,3]", 1, BI_MIDPOINT));
         assertFalse(Samples.covers(result.regions(), 3_500_000));
     }
 
@@ -57,20 +58,20 @@ class FalseClaimsTest {
 
     @Test
     void theEstimateMayBeFartherFromTheTruthThanTheMiddleOfTheBounds() {
-        assertEquals(Fraction.of(46, 10), exact("[0,7] [0,8] [5,7]", 1, BI_MIDPOINT));
-        assertEquals(Fraction.of(35, 10), exact("[0,7] [0,8] [5,7]", 1, Estimator.BOUNDS_MIDPOINT));
+        assertEquals(Rational.of(46, 10), exact("[0,7] [0,8] [5,7]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(35, 10), exact("[0,7] [0,8] [5,7]", 1, Estimator.BOUNDS_MIDPOINT));
     }
 
     @Test
     void theEstimateMayLeaveTheHullOfHonestMidpoints() {
         // the honest midpoints are 3.5 and 4
-        assertTrue(exact("[0,7] [0,8] [5,7]", 1, BI_MIDPOINT).compareTo(Fraction.of(4)) > 0);
+        assertTrue(exact("[0,7] [0,8] [5,7]", 1, BI_MIDPOINT).compareTo(Rational.of(4)) > 0);
     }
 
     @Test
     void theEstimateOfALargerTauMayLeaveTheBoundsOfASmaller() {
         assertEquals(interval("[1,2]"), fused("[1,5] [1,2] [1,5]", 0).bounds());
-        assertEquals(Fraction.of(23, 10), exact("[1,5] [1,2] [1,5]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(23, 10), exact("[1,5] [1,2] [1,5]", 1, BI_MIDPOINT));
     }
 
     @Test
@@ -78,30 +79,30 @@ class FalseClaimsTest {
         assertEquals(
                 fused("[0,7] [0,8] [5,7]", 1).bounds(),
                 fused("[0,7] [0,8] [5,7] [-1,8]", 1).bounds());
-        assertEquals(Fraction.of(45, 10), exact("[0,7] [0,8] [5,7] [-1,8]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(45, 10), exact("[0,7] [0,8] [5,7] [-1,8]", 1, BI_MIDPOINT));
     }
 
     @Test
     void narrowingAnHonestReadingMayWorsenTheEstimate() {
         // the truth is 4
-        assertEquals(Fraction.of(7, 2), exact("[1,6]", 0, BI_MIDPOINT));
-        assertEquals(Fraction.of(3), exact("[1,5]", 0, BI_MIDPOINT));
+        assertEquals(Rational.of(7, 2), exact("[1,6]", 0, BI_MIDPOINT));
+        assertEquals(Rational.of(3), exact("[1,5]", 0, BI_MIDPOINT));
     }
 
     @Test
     void movingAReadingRightMayMoveTheEstimateLeft() {
-        Fraction before = exact("[2,6] [2,7] [0,6]", 1, BI_MIDPOINT);
-        Fraction after = exact("[2,6] [3,8] [0,6]", 1, BI_MIDPOINT);
+        Rational before = exact("[2,6] [2,7] [0,6]", 1, BI_MIDPOINT);
+        Rational after = exact("[2,6] [3,8] [0,6]", 1, BI_MIDPOINT);
         assertTrue(after.compareTo(before) < 0);
     }
 
     @Test
     void theEstimateIsNotContinuous() {
-        Fraction before = exact("[2,5] [3,6] [9,10]", 1, BI_MIDPOINT);
-        Fraction after = exact("[2,5] [6,9] [9,10]", 1, BI_MIDPOINT);
+        Rational before = exact("[2,5] [3,6] [9,10]", 1, BI_MIDPOINT);
+        Rational after = exact("[2,5] [6,9] [9,10]", 1, BI_MIDPOINT);
         // a shift of one reading by 3 moves the estimate by more
-        assertEquals(Fraction.of(4), before);
-        assertEquals(Fraction.of(9), after);
+        assertEquals(Rational.of(4), before);
+        assertEquals(Rational.of(9), after);
     }
 
     @Test
@@ -152,17 +153,17 @@ class FalseClaimsTest {
     @Test
     void viewsOfTwoProcessorsMayDifferByMoreThanHalfTheHonestBounds() {
         String honest = "[0,10] [0,10] [0,10] [0,5] [5,10] ";
-        Fraction first = exact(honest + "[0,1] [.4,.6]", 2, BI_MIDPOINT);
-        Fraction second = exact(honest + "[9,10] [9.4,9.6]", 2, BI_MIDPOINT);
-        assertEquals(Fraction.of(11, 7), first);
-        assertEquals(Fraction.of(59, 7), second);
-        assertEquals(Fraction.of(48, 7), second.minus(first));
+        Rational first = exact(honest + "[0,1] [.4,.6]", 2, BI_MIDPOINT);
+        Rational second = exact(honest + "[9,10] [9.4,9.6]", 2, BI_MIDPOINT);
+        assertEquals(Rational.of(11, 7), first);
+        assertEquals(Rational.of(59, 7), second);
+        assertEquals(Rational.of(48, 7), second.minus(first));
     }
 
     @Test
     void mergingEqualNeighboursWouldChangeTheEstimate() {
-        Fraction merged = Fraction.of(3 + 7, 2);
-        assertEquals(Fraction.of(9, 2), exact("[3,4] [1,8] [4,7]", 1, BI_MIDPOINT));
+        Rational merged = Rational.of(3 + 7, 2);
+        assertEquals(Rational.of(9, 2), exact("[3,4] [1,8] [4,7]", 1, BI_MIDPOINT));
         assertNotEquals(merged, exact("[3,4] [1,8] [4,7]", 1, BI_MIDPOINT));
     }
 
@@ -171,10 +172,10 @@ class FalseClaimsTest {
         List<Interval> own = intervals("[2.7,6.7] [0,3.2] [1.5,4.5] [0.8,2.8]");
         List<Interval> falseReadings = intervals("[1.4,4.6] [2.7,2.71] [2.72,2.73] [2.76,2.79]");
         List<Interval> bounds = own;
-        List<Fraction> estimates = List.of();
+        List<Rational> estimates = List.of();
         for (int round = 0; round < 20; round++) {
             List<Interval> nextBounds = new ArrayList<>();
-            List<Fraction> nextEstimates = new ArrayList<>();
+            List<Rational> nextEstimates = new ArrayList<>();
             for (Interval falseReading : falseReadings) {
                 List<Interval> heard = new ArrayList<>(bounds);
                 heard.add(falseReading);

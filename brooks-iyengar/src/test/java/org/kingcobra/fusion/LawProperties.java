@@ -16,6 +16,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Region;
 import org.kingcobra.fusion.Samples.Sample;
@@ -94,7 +95,9 @@ class LawProperties {
         }
         assertEquals(regions, image.regions());
         assertEquals(
-                exact(sample.readings(), sample.tau(), with).times(factor).plus(Fraction.of(shift)),
+                exact(sample.readings(), sample.tau(), with)
+                        .times(Rational.of(factor))
+                        .plus(Rational.of(shift)),
                 exact(moved.readings(), sample.tau(), with));
     }
 
@@ -202,9 +205,9 @@ class LawProperties {
         FusionResult.Fused result = sample.fused();
         assertTrue(result.bounds().contains(result.estimate().value()));
         for (Estimator with : List.of(BI_MIDPOINT, Estimator.LENGTH_WEIGHTED, Estimator.BOUNDS_MIDPOINT)) {
-            Fraction estimate = exact(sample.readings(), sample.tau(), with);
-            assertTrue(estimate.compareTo(Fraction.of(result.bounds().lo())) >= 0);
-            assertTrue(estimate.compareTo(Fraction.of(result.bounds().hi())) <= 0);
+            Rational estimate = exact(sample.readings(), sample.tau(), with);
+            assertTrue(estimate.compareTo(Rational.of(result.bounds().lo())) >= 0);
+            assertTrue(estimate.compareTo(Rational.of(result.bounds().hi())) <= 0);
         }
     }
 

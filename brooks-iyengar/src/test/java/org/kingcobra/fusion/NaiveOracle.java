@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Region;
 
@@ -54,42 +55,39 @@ final class NaiveOracle {
                 .orElse(0);
     }
 
-    static Fraction brooksIyengar(List<Region> regions) {
-        Fraction moment = Fraction.of(0);
+    static Rational brooksIyengar(List<Region> regions) {
+        Rational moment = Rational.of(0);
         long weights = 0;
         for (Region region : regions) {
-            moment = moment.plus(Fraction.of(region.lo() + region.hi(), 2).times(region.weight()));
+            moment = moment.plus(Rational.of(region.lo() + region.hi(), 2).times(Rational.of(region.weight())));
             weights += region.weight();
         }
-        return moment.dividedBy(weights);
+        return moment.dividedBy(Rational.of(weights));
     }
 
-    static Fraction lengthWeighted(List<Region> regions) {
+    static Rational lengthWeighted(List<Region> regions) {
         if (regions.stream().allMatch(region -> region.lo() == region.hi())) {
             return brooksIyengar(regions);
         }
-        Fraction moment = Fraction.of(0);
-        Fraction area = Fraction.of(0);
+        Rational moment = Rational.of(0);
+        Rational area = Rational.of(0);
         for (Region region : regions) {
-            Fraction piece = Fraction.of(region.hi() - region.lo()).times(region.weight());
-            moment = moment.plus(new Fraction(
-                    piece.numerator()
-                            .multiply(Fraction.of(region.lo() + region.hi()).numerator()),
-                    Fraction.of(2).numerator()));
+            Rational piece = Rational.of(region.hi() - region.lo()).times(Rational.of(region.weight()));
+            moment = moment.plus(piece.times(Rational.of(region.lo() + region.hi(), 2)));
             area = area.plus(piece);
         }
-        return new Fraction(moment.numerator(), moment.denominator().multiply(area.numerator()));
+        return moment.dividedBy(area);
     }
 
-    static Fraction median(List<Interval> readings) {
+    static Rational median(List<Interval> readings) {
         List<Long> sums = readings.stream()
                 .map(reading -> reading.lo() + reading.hi())
                 .sorted()
                 .toList();
         int size = sums.size();
-        return Fraction.of(sums.get((size - 1) / 2))
-                .plus(Fraction.of(sums.get(size / 2)))
-                .dividedBy(4);
+        return Rational.of(sums.get((size - 1) / 2))
+                .plus(Rational.of(sums.get(size / 2)))
+                .dividedBy(Rational.of(4));
     }
 
     /** The common part of the readings chosen by the bits of {@code subset}. */

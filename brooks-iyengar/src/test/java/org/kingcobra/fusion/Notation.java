@@ -3,6 +3,7 @@ package org.kingcobra.fusion;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Region;
 
@@ -75,19 +76,19 @@ final class Notation {
     }
 
     /** The exact estimate of a round that fuses, in whole units rather than millionths. */
-    static Fraction exact(String text, int tau, Estimator estimator) {
+    static Rational exact(String text, int tau, Estimator estimator) {
         List<SensorReport> reports = reports(text);
         return BrooksIyengar.exactEstimate(new FusionParameters(reports.size(), tau), reports, estimator)
                 .orElseThrow()
-                .dividedBy(UNIT);
+                .dividedBy(Rational.of(UNIT));
     }
 
-    static Fraction exact(List<Interval> intervals, int tau, Estimator estimator) {
+    static Rational exact(List<Interval> intervals, int tau, Estimator estimator) {
         return BrooksIyengar.exactEstimate(new FusionParameters(intervals.size(), tau), reportsOf(intervals), estimator)
                 .orElseThrow();
     }
 
-    static Fraction brooksIyengar(List<Interval> intervals, int tau) {
+    static Rational brooksIyengar(List<Interval> intervals, int tau) {
         return exact(intervals, tau, Estimator.BI_MIDPOINT);
     }
 

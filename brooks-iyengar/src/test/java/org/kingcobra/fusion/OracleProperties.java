@@ -12,6 +12,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionResult.Region;
@@ -113,7 +114,7 @@ class OracleProperties {
         List<SensorReport> reports = Notation.reportsOf(sample.readings());
         FusionParameters parameters = new FusionParameters(sample.sensors(), sample.tau());
         FusionResult result = BrooksIyengar.fuse(parameters, reports, with);
-        Optional<Fraction> exact = BrooksIyengar.exactEstimate(parameters, reports, with);
+        Optional<Rational> exact = BrooksIyengar.exactEstimate(parameters, reports, with);
         assertEquals(result.outcome() == Outcome.FUSED, exact.isPresent());
         Assume.that(exact.isPresent());
         assertEquals(expected(sample, with), exact.orElseThrow());
@@ -122,7 +123,7 @@ class OracleProperties {
                 Notation.fused(result).estimate());
     }
 
-    private static Fraction expected(Sample sample, Estimator with) {
+    private static Rational expected(Sample sample, Estimator with) {
         List<Region> regions = NaiveOracle.regions(sample.readings(), sample.needed());
         return switch (with) {
             case BI_MIDPOINT -> NaiveOracle.brooksIyengar(regions);
@@ -136,8 +137,8 @@ class OracleProperties {
         };
     }
 
-    private static Fraction middle(Interval interval) {
-        return Fraction.of(interval.lo() + interval.hi(), 2);
+    private static Rational middle(Interval interval) {
+        return Rational.of(interval.lo() + interval.hi(), 2);
     }
 
     @Property

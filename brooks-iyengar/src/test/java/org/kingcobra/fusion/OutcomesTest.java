@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.AssumptionViolated;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
@@ -124,20 +125,20 @@ class OutcomesTest {
         FusionResult.Fused result = fused("[0,2] [2,6] [4,6] [0,6]", 1);
         assertEquals(List.of(region("[2,2]", 3), region("[4,6]", 3)), result.regions());
         // Once a region has a length, isolated points have no weight in the length-weighted mean.
-        assertEquals(Fraction.of(5), Notation.exact("[0,2] [2,6] [4,6] [0,6]", 1, Estimator.LENGTH_WEIGHTED));
+        assertEquals(Rational.of(5), Notation.exact("[0,2] [2,6] [4,6] [0,6]", 1, Estimator.LENGTH_WEIGHTED));
     }
 
     @Test
     void shortIntervalsAtOneEndDragThePublishedEstimateButNotTheOthers() {
         String honest = "[0,10] [0,10] [0,10] [0,10] [0,10] ";
         String falseReadings = "[9,10] [9.2,9.8] [9.4,9.6]";
-        assertEquals(Fraction.of(5), Notation.exact(honest + "[0,10] [0,10] [0,10]", 3, Estimator.BI_MIDPOINT));
+        assertEquals(Rational.of(5), Notation.exact(honest + "[0,10] [0,10] [0,10]", 3, Estimator.BI_MIDPOINT));
         assertTrue(
-                Notation.exact(honest + falseReadings, 3, Estimator.BI_MIDPOINT).compareTo(Fraction.of(8)) > 0);
+                Notation.exact(honest + falseReadings, 3, Estimator.BI_MIDPOINT).compareTo(Rational.of(8)) > 0);
         assertTrue(Notation.exact(honest + falseReadings, 3, Estimator.LENGTH_WEIGHTED)
-                        .compareTo(Fraction.of(53, 10))
+                        .compareTo(Rational.of(53, 10))
                 < 0);
-        assertEquals(Fraction.of(5), Notation.exact(honest + falseReadings, 3, Estimator.MEDIAN));
+        assertEquals(Rational.of(5), Notation.exact(honest + falseReadings, 3, Estimator.MEDIAN));
         assertEquals(List.of(), fused(honest + falseReadings, 3).accused());
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.kingcobra.bft.model.Rational;
 
 /** The algorithms that docs/explanation/fusion.md compares with ours. The tests check its claims about them. */
 final class RelatedAlgorithms {
@@ -50,10 +51,10 @@ final class RelatedAlgorithms {
      * One round of approximate agreement (Dolev, Lynch, Pinter, Stark, Weihl, JACM 1986): drops the tau lowest and
      * highest values and averages every tau-th of the rest; without tolerance, the mean.
      */
-    static Fraction approximateAgreement(List<Fraction> values, int tau) {
-        List<Fraction> rest = trimmed(values, tau);
+    static Rational approximateAgreement(List<Rational> values, int tau) {
+        List<Rational> rest = trimmed(values, tau);
         int step = Math.max(1, tau);
-        List<Fraction> selected = new ArrayList<>();
+        List<Rational> selected = new ArrayList<>();
         for (int i = 0; i < rest.size(); i += step) {
             selected.add(rest.get(i));
         }
@@ -61,7 +62,7 @@ final class RelatedAlgorithms {
     }
 
     /** The mean without the tau lowest and the tau highest values. */
-    static Fraction trimmedMean(List<Fraction> values, int tau) {
+    static Rational trimmedMean(List<Rational> values, int tau) {
         return mean(trimmed(values, tau));
     }
 
@@ -70,11 +71,11 @@ final class RelatedAlgorithms {
      * n - tau values is acceptable; the others are replaced by the mean of the acceptable ones; the mean of all n.
      * Empty if no value is acceptable, which proves more than tau faults.
      */
-    static Optional<Fraction> fastConvergence(List<Fraction> values, int tau, Fraction delta) {
+    static Optional<Rational> fastConvergence(List<Rational> values, int tau, Rational delta) {
         requireBetween(tau, values.size() - 1);
-        Predicate<Fraction> acceptable = value ->
+        Predicate<Rational> acceptable = value ->
                 values.stream().filter(other -> isWithin(value, other, delta)).count() >= values.size() - tau;
-        List<Fraction> accepted = values.stream().filter(acceptable).toList();
+        List<Rational> accepted = values.stream().filter(acceptable).toList();
         // Replacing the other values by the mean of the accepted ones does not change that mean.
         return accepted.isEmpty() ? Optional.empty() : Optional.of(mean(accepted));
     }
@@ -84,20 +85,20 @@ final class RelatedAlgorithms {
      *
      * @throws IllegalArgumentException for an empty list
      */
-    static Fraction mean(List<Fraction> values) {
+    static Rational mean(List<Rational> values) {
         requireSome(values.size());
-        Fraction sum = new Fraction(BigInteger.ZERO, BigInteger.ONE);
-        for (Fraction value : values) {
+        Rational sum = new Rational(BigInteger.ZERO, BigInteger.ONE);
+        for (Rational value : values) {
             sum = sum.plus(value);
         }
-        return sum.dividedBy(values.size());
+        return sum.dividedBy(Rational.of(values.size()));
     }
 
-    private static boolean isWithin(Fraction value, Fraction other, Fraction delta) {
+    private static boolean isWithin(Rational value, Rational other, Rational delta) {
         return value.minus(other).abs().compareTo(delta) <= 0;
     }
 
-    private static List<Fraction> trimmed(List<Fraction> values, int tau) {
+    private static List<Rational> trimmed(List<Rational> values, int tau) {
         requireBetween(tau, (values.size() - 1) / 2);
         return values.stream().sorted().toList().subList(tau, values.size() - tau);
     }

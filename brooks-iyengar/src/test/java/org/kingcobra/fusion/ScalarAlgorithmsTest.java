@@ -9,16 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.ScalarAlgorithms.Overlap;
 
 /** The tables of docs/explanation/fusion.md, section 6 for the related algorithms. */
 class ScalarAlgorithmsTest {
-    private static final List<Fraction> E1 = decimals("4.7", "1.6", "3.0", "1.8", "3.0");
-    private static final List<Fraction> E3 = decimals("4.7", "1.6", "3.0", "1.8", "2.5");
+    private static final List<Rational> E1 = decimals("4.7", "1.6", "3.0", "1.8", "3.0");
+    private static final List<Rational> E3 = decimals("4.7", "1.6", "3.0", "1.8", "2.5");
 
-    private static List<Fraction> decimals(String... texts) {
+    private static List<Rational> decimals(String... texts) {
         return Stream.of(texts)
-                .map(text -> Fraction.of(Notation.micros(text), Notation.UNIT))
+                .map(text -> Rational.of(Notation.micros(text), Notation.UNIT))
                 .toList();
     }
 
@@ -28,48 +29,48 @@ class ScalarAlgorithmsTest {
 
     @Test
     void approximateAgreementOnTheClassicMidpoints() {
-        assertEquals(Fraction.of(26, 10), RelatedAlgorithms.approximateAgreement(E1, 1));
-        assertEquals(Fraction.of(73, 30), RelatedAlgorithms.approximateAgreement(E3, 1));
-        assertEquals(Fraction.of(26, 10), RelatedAlgorithms.trimmedMean(E1, 1));
-        assertEquals(Fraction.of(73, 30), RelatedAlgorithms.trimmedMean(E3, 1));
+        assertEquals(Rational.of(26, 10), RelatedAlgorithms.approximateAgreement(E1, 1));
+        assertEquals(Rational.of(73, 30), RelatedAlgorithms.approximateAgreement(E3, 1));
+        assertEquals(Rational.of(26, 10), RelatedAlgorithms.trimmedMean(E1, 1));
+        assertEquals(Rational.of(73, 30), RelatedAlgorithms.trimmedMean(E3, 1));
     }
 
     @Test
     void approximateAgreementTakesEveryTauthOfTheRest() {
-        List<Fraction> values = Stream.of(90, 1, 2, 3, 4, 5, -90, 0, 99)
-                .map(value -> Fraction.of(value))
+        List<Rational> values = Stream.of(90, 1, 2, 3, 4, 5, -90, 0, 99)
+                .map(value -> Rational.of(value))
                 .toList();
         // -90 0 | 1 2 3 4 5 | 90 99 leaves 1, 3 and 5
-        assertEquals(Fraction.of(3), RelatedAlgorithms.approximateAgreement(values, 2));
+        assertEquals(Rational.of(3), RelatedAlgorithms.approximateAgreement(values, 2));
         assertEquals(RelatedAlgorithms.mean(values), RelatedAlgorithms.approximateAgreement(values, 0));
     }
 
     @Test
     void fastConvergenceIsThePlainMeanWhenAllAreAcceptable() {
-        Fraction delta = Fraction.of(31, 10);
-        assertEquals(Optional.of(Fraction.of(282, 100)), RelatedAlgorithms.fastConvergence(E1, 1, delta));
-        assertEquals(Optional.of(Fraction.of(272, 100)), RelatedAlgorithms.fastConvergence(E3, 1, delta));
+        Rational delta = Rational.of(31, 10);
+        assertEquals(Optional.of(Rational.of(282, 100)), RelatedAlgorithms.fastConvergence(E1, 1, delta));
+        assertEquals(Optional.of(Rational.of(272, 100)), RelatedAlgorithms.fastConvergence(E3, 1, delta));
     }
 
     @Test
     void fastConvergenceReplacesWhatIsFarFromTheRestAndDetectsChaos() {
-        List<Fraction> values = decimals("1", "2", "3", "100");
-        assertEquals(Optional.of(Fraction.of(2)), RelatedAlgorithms.fastConvergence(values, 1, Fraction.of(2)));
-        assertEquals(Optional.empty(), RelatedAlgorithms.fastConvergence(values, 0, Fraction.of(2)));
+        List<Rational> values = decimals("1", "2", "3", "100");
+        assertEquals(Optional.of(Rational.of(2)), RelatedAlgorithms.fastConvergence(values, 1, Rational.of(2)));
+        assertEquals(Optional.empty(), RelatedAlgorithms.fastConvergence(values, 0, Rational.of(2)));
     }
 
     @Test
     void faultySensorsWithinDeltaCanPullFastConvergenceOutOfTheHonestHull() {
-        List<Fraction> values = decimals("0", "0", "0", "0", "1", "-1", "-1");
-        assertEquals(Optional.of(Fraction.of(-1, 7)), RelatedAlgorithms.fastConvergence(values, 2, Fraction.of(1)));
+        List<Rational> values = decimals("0", "0", "0", "0", "1", "-1", "-1");
+        assertEquals(Optional.of(Rational.of(-1, 7)), RelatedAlgorithms.fastConvergence(values, 2, Rational.of(1)));
     }
 
     @Test
     void medians() {
         assertEquals(
-                Fraction.of(3), Notation.exact("[2.7,6.7] [0,3.2] [1.5,4.5] [0.8,2.8] [1.4,4.6]", 1, Estimator.MEDIAN));
+                Rational.of(3), Notation.exact("[2.7,6.7] [0,3.2] [1.5,4.5] [0.8,2.8] [1.4,4.6]", 1, Estimator.MEDIAN));
         assertEquals(
-                Fraction.of(5, 2),
+                Rational.of(5, 2),
                 Notation.exact("[2.7,6.7] [0,3.2] [1.5,4.5] [0.8,2.8] [0.9,4.1]", 1, Estimator.MEDIAN));
     }
 

@@ -15,12 +15,13 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.LongRange;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.Samples.Sample;
 
 /** P14 and P22 of docs/explanation/fusion.md, section 12, and the related algorithms against their definitions. */
 class ScalarProperties {
     /** The inputs of two processes: the same honest values, and different faulty ones. */
-    record Inputs(List<Fraction> honest, List<Fraction> faultyToOne, List<Fraction> faultyToOther) {
+    record Inputs(List<Rational> honest, List<Rational> faultyToOne, List<Rational> faultyToOther) {
         int faultySensors() {
             return faultyToOne.size();
         }
@@ -29,20 +30,20 @@ class ScalarProperties {
             return honest.size() + faultySensors();
         }
 
-        List<Fraction> one() {
+        List<Rational> one() {
             return joined(faultyToOne);
         }
 
-        List<Fraction> other() {
+        List<Rational> other() {
             return joined(faultyToOther);
         }
 
-        Fraction spread() {
+        Rational spread() {
             return Collections.max(honest).minus(Collections.min(honest));
         }
 
-        private List<Fraction> joined(List<Fraction> falseReadings) {
-            List<Fraction> all = new ArrayList<>(honest);
+        private List<Rational> joined(List<Rational> falseReadings) {
+            List<Rational> all = new ArrayList<>(honest);
             all.addAll(falseReadings);
             return all;
         }
@@ -50,7 +51,7 @@ class ScalarProperties {
 
     @Provide
     Arbitrary<Inputs> hearings() {
-        Arbitrary<Fraction> value = Arbitraries.longs().between(-10, 10).map(Fraction::of);
+        Arbitrary<Rational> value = Arbitraries.longs().between(-10, 10).map(Rational::of);
         return Arbitraries.integers()
                 .between(1, 4)
                 .flatMap(faultySensors -> Arbitraries.integers()
@@ -72,10 +73,10 @@ class ScalarProperties {
     @Property
     void approximateAgreementContractsWithinTheHonestHull(@ForAll("hearings") Inputs hearings) {
         int faultySensors = hearings.faultySensors();
-        Fraction one = RelatedAlgorithms.approximateAgreement(hearings.one(), faultySensors);
-        Fraction other = RelatedAlgorithms.approximateAgreement(hearings.other(), faultySensors);
+        Rational one = RelatedAlgorithms.approximateAgreement(hearings.one(), faultySensors);
+        Rational other = RelatedAlgorithms.approximateAgreement(hearings.other(), faultySensors);
         int contraction = (hearings.size() - 2 * faultySensors - 1) / faultySensors + 1;
-        assertTrue(one.minus(other).abs().times(contraction).compareTo(hearings.spread()) <= 0);
+        assertTrue(one.minus(other).abs().times(Rational.of(contraction)).compareTo(hearings.spread()) <= 0);
         assertTrue(one.compareTo(Collections.min(hearings.honest())) >= 0);
         assertTrue(one.compareTo(Collections.max(hearings.honest())) <= 0);
     }
@@ -84,13 +85,17 @@ class ScalarProperties {
     @Property
     void fastConvergenceContractsNearTheHonestHull(@ForAll("hearings") Inputs hearings) {
         int faultySensors = hearings.faultySensors();
-        Fraction delta = hearings.spread();
-        Fraction one = RelatedAlgorithms.fastConvergence(hearings.one(), faultySensors, delta)
+        Rational delta = hearings.spread();
+        Rational one = RelatedAlgorithms.fastConvergence(hearings.one(), faultySensors, delta)
                 .orElseThrow();
-        Fraction other = RelatedAlgorithms.fastConvergence(hearings.other(), faultySensors, delta)
+        Rational other = RelatedAlgorithms.fastConvergence(hearings.other(), faultySensors, delta)
                 .orElseThrow();
-        assertTrue(one.minus(other).abs().times(hearings.size()).compareTo(delta.times(2L * faultySensors)) <= 0);
-        Fraction room = delta.times(faultySensors).dividedBy(hearings.size());
+        assertTrue(one.minus(other)
+                        .abs()
+                        .times(Rational.of(hearings.size()))
+                        .compareTo(delta.times(Rational.of(2L * faultySensors)))
+                <= 0);
+        Rational room = delta.times(Rational.of(faultySensors)).dividedBy(Rational.of(hearings.size()));
         assertTrue(one.compareTo(Collections.min(hearings.honest()).minus(room)) >= 0);
         assertTrue(one.compareTo(Collections.max(hearings.honest()).plus(room)) <= 0);
     }

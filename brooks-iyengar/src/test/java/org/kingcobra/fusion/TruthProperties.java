@@ -14,6 +14,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Samples.Sample;
@@ -134,11 +135,11 @@ class TruthProperties {
         Interval hull =
                 NaiveOracle.bounds(views.first().honest(), sensors - 2 * tau).orElseThrow();
         assertTrue(hull.contains(first.bounds()) && hull.contains(second.bounds()));
-        Fraction gap = estimate(views.first()).minus(estimate(views.second())).abs();
-        assertTrue(gap.compareTo(Fraction.of(hull.width())) <= 0);
+        Rational gap = estimate(views.first()).minus(estimate(views.second())).abs();
+        assertTrue(gap.compareTo(Rational.of(hull.width())) <= 0);
     }
 
-    private static Fraction estimate(Witnesses witnesses) {
+    private static Rational estimate(Witnesses witnesses) {
         return Notation.brooksIyengar(witnesses.sample().readings(), witnesses.tau());
     }
 

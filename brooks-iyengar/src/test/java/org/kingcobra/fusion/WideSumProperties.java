@@ -14,6 +14,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
+import org.kingcobra.bft.model.Rational;
 
 /** The 128-bit arithmetic against BigInteger. */
 class WideSumProperties {
@@ -35,8 +36,8 @@ class WideSumProperties {
         }
         Assume.that(expected.divide(BigInteger.valueOf(divisor)).compareTo(QUOTIENT_LIMIT) < 0);
         assertEquals(
-                new Fraction(expected, BigInteger.valueOf(divisor))
-                        .plus(Fraction.of(origin))
+                new Rational(expected, BigInteger.valueOf(divisor))
+                        .plus(Rational.of(origin))
                         .roundHalfEven(),
                 sum.offsetRatio(origin, divisor));
     }
@@ -57,7 +58,7 @@ class WideSumProperties {
         BigInteger total = BigInteger.valueOf(quotient)
                 .multiply(BigInteger.valueOf(divisor))
                 .add(BigInteger.valueOf(remainder));
-        assertEquals(new Fraction(total, BigInteger.valueOf(divisor)).roundHalfEven(), sum.offsetRatio(0, divisor));
+        assertEquals(new Rational(total, BigInteger.valueOf(divisor)).roundHalfEven(), sum.offsetRatio(0, divisor));
     }
 
     @Provide
@@ -84,7 +85,7 @@ class WideSumProperties {
 
     @Property
     void shortRatiosRoundHalfEven(@ForAll long value, @ForAll @LongRange(min = 1, max = 9) long divisor) {
-        assertEquals(Fraction.of(value, divisor).roundHalfEven(), WideSum.ratio(value, divisor));
+        assertEquals(Rational.of(value, divisor).roundHalfEven(), WideSum.ratio(value, divisor));
     }
 
     @Example

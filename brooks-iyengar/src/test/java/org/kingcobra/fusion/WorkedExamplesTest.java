@@ -16,6 +16,7 @@ import static org.kingcobra.fusion.Notation.region;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
 import org.kingcobra.fusion.FusionResult.Region;
@@ -34,7 +35,7 @@ class WorkedExamplesTest {
         assertEquals(CLASSIC_REGIONS, result.regions());
         assertEquals(interval("[1.5,3.2]"), result.bounds());
         assertEquals(new Estimate(BI_MIDPOINT, micros("2.626923")), result.estimate());
-        assertEquals(Fraction.of(683, 260), exact(FOUR + "[1.4,4.6]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(683, 260), exact(FOUR + "[1.4,4.6]", 1, BI_MIDPOINT));
         assertEquals(5, result.maxOverlap());
         assertEquals(5, result.present());
         assertEquals(List.of(), result.accused());
@@ -47,9 +48,9 @@ class WorkedExamplesTest {
         assertEquals(
                 micros("2.355797"),
                 fused(fuse(round, 1, LENGTH_WEIGHTED)).estimate().value());
-        assertEquals(Fraction.of(235, 100), exact(round, 1, BOUNDS_MIDPOINT));
-        assertEquals(Fraction.of(235, 100), exact(round, 1, FTI_MIDPOINT));
-        assertEquals(Fraction.of(3), exact(round, 1, MEDIAN));
+        assertEquals(Rational.of(235, 100), exact(round, 1, BOUNDS_MIDPOINT));
+        assertEquals(Rational.of(235, 100), exact(round, 1, FTI_MIDPOINT));
+        assertEquals(Rational.of(3), exact(round, 1, MEDIAN));
     }
 
     @Test
@@ -58,7 +59,7 @@ class WorkedExamplesTest {
             FusionResult.Fused result = fused(FOUR + falseReading, 1);
             assertEquals(CLASSIC_REGIONS, result.regions());
             assertEquals(interval("[1.5,3.2]"), result.bounds());
-            assertEquals(Fraction.of(683, 260), exact(FOUR + falseReading, 1, BI_MIDPOINT));
+            assertEquals(Rational.of(683, 260), exact(FOUR + falseReading, 1, BI_MIDPOINT));
         }
     }
 
@@ -67,13 +68,13 @@ class WorkedExamplesTest {
         FusionResult.Fused result = fused(FOUR + "[1.4,4.6]", 0);
         assertEquals(List.of(region("[2.7,2.8]", 5)), result.regions());
         assertEquals(interval("[2.7,2.8]"), result.bounds());
-        assertEquals(Fraction.of(11, 4), exact(FOUR + "[1.4,4.6]", 0, BI_MIDPOINT));
+        assertEquals(Rational.of(11, 4), exact(FOUR + "[1.4,4.6]", 0, BI_MIDPOINT));
     }
 
     @Test
     void k1ThreeOverlappingServers() {
         assertEquals(interval("[10,12]"), fused("[8,12] [11,13] [10,12]", 1).bounds());
-        assertEquals(Fraction.of(111, 10), exact("[8,12] [11,13] [10,12]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(111, 10), exact("[8,12] [11,13] [10,12]", 1, BI_MIDPOINT));
     }
 
     @Test
@@ -81,7 +82,7 @@ class WorkedExamplesTest {
         FusionResult.Fused result = fused("[8,9] [8,12] [10,12]", 1);
         assertEquals(interval("[8,12]"), result.bounds());
         assertEquals(List.of(region("[8,9]", 2), region("[10,12]", 2)), result.regions());
-        assertEquals(Fraction.of(39, 4), exact("[8,9] [8,12] [10,12]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(39, 4), exact("[8,9] [8,12] [10,12]", 1, BI_MIDPOINT));
     }
 
     @Test
@@ -116,14 +117,14 @@ class WorkedExamplesTest {
         assertEquals(interval("[5,5]"), result.bounds());
         assertEquals(List.of(disjoint(3)), result.accused());
         // the fault-tolerant interval is [5,10]
-        assertEquals(Fraction.of(15, 2), exact("[0,5] [5,10] [20,30]", 1, FTI_MIDPOINT));
+        assertEquals(Rational.of(15, 2), exact("[0,5] [5,10] [20,30]", 1, FTI_MIDPOINT));
     }
 
     @Test
     void g3AThousandthMovesTheEstimateByMoreThanOne() {
-        assertEquals(Fraction.of(13, 2), exact("[0,4] [0,10] [3,10] [9,10]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(13, 2), exact("[0,4] [0,10] [3,10] [9,10]", 1, BI_MIDPOINT));
         assertEquals(interval("[3,10]"), fused("[0,4] [0,10] [3,10] [9,10]", 1).bounds());
-        assertEquals(Fraction.of(525025, 100000), exact("[0,4] [0,10] [3,10] [4.001,10]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(525025, 100000), exact("[0,4] [0,10] [3,10] [4.001,10]", 1, BI_MIDPOINT));
     }
 
     @Test
@@ -132,9 +133,9 @@ class WorkedExamplesTest {
         FusionResult.Fused result = fused(round, 2);
         assertEquals(List.of(region("[4,4]", 4), region("[5,5]", 5)), result.regions());
         assertEquals(interval("[4,5]"), result.bounds());
-        assertEquals(Fraction.of(41, 9), exact(round, 2, BI_MIDPOINT));
+        assertEquals(Rational.of(41, 9), exact(round, 2, BI_MIDPOINT));
         // without any length the point weights decide
-        assertEquals(Fraction.of(41, 9), exact(round, 2, LENGTH_WEIGHTED));
+        assertEquals(Rational.of(41, 9), exact(round, 2, LENGTH_WEIGHTED));
     }
 
     @Test
@@ -148,7 +149,7 @@ class WorkedExamplesTest {
     void elementaryRegionsAreNotMergedWithEqualNeighbours() {
         FusionResult.Fused result = fused("[3,4] [1,8] [4,7]", 1);
         assertEquals(List.of(region("[3,4]", 2), region("[4,7]", 2)), result.regions());
-        assertEquals(Fraction.of(9, 2), exact("[3,4] [1,8] [4,7]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(9, 2), exact("[3,4] [1,8] [4,7]", 1, BI_MIDPOINT));
     }
 
     @Test
@@ -156,13 +157,13 @@ class WorkedExamplesTest {
         FusionResult.Fused result = fused("[0,1] [1,4] [0,4]", 1);
         assertEquals(List.of(region("[0,1]", 2), region("[1,4]", 2)), result.regions());
         assertEquals(3, result.maxOverlap());
-        assertEquals(Fraction.of(3, 2), exact("[0,1] [1,4] [0,4]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(3, 2), exact("[0,1] [1,4] [0,4]", 1, BI_MIDPOINT));
     }
 
     @Test
     void touchingAtEqualStartAndEndKeepsBothRegions() {
         assertEquals(interval("[0,2]"), fused("[0,1] [1,2] [0,2]", 1).bounds());
-        assertEquals(Fraction.of(1), exact("[0,1] [1,2] [0,2]", 1, BI_MIDPOINT));
+        assertEquals(Rational.of(1), exact("[0,1] [1,2] [0,2]", 1, BI_MIDPOINT));
     }
 
     @Test

@@ -1,10 +1,9 @@
 package org.kingcobra.bft.model;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
+import java.math.RoundingMode;
 
 /** An exact fraction in lowest terms, for decisions that must not depend on rounding. The denominator is positive. */
 public record Rational(BigInteger numerator, BigInteger denominator) implements Comparable<Rational> {
@@ -19,7 +18,9 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
      * @throws IllegalArgumentException if the denominator is 0
      */
     public Rational {
-        checkArgument(denominator.signum() != 0, "expected a denominator other than 0");
+        if (denominator.signum() == 0) {
+            throw new IllegalArgumentException("expected a denominator other than 0");
+        }
         BigInteger common = numerator.gcd(denominator);
         BigInteger divisor = denominator.signum() < 0 ? common.negate() : common;
         numerator = numerator.divide(divisor);
@@ -74,6 +75,10 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
         return new Rational(numerator.multiply(other.denominator), denominator.multiply(other.numerator));
     }
 
+    public Rational abs() {
+        return new Rational(numerator.abs(), denominator);
+    }
+
     /** One minus this fraction. */
     public Rational complement() {
         return ONE.minus(this);
@@ -87,6 +92,17 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
     /** This fraction rounded to the given precision. */
     public BigDecimal toDecimal(MathContext precision) {
         return new BigDecimal(numerator).divide(new BigDecimal(denominator), precision);
+    }
+
+    /**
+     * The nearest whole number. A tie goes to the even one.
+     *
+     * @throws ArithmeticException if it does not fit a long
+     */
+    public long roundHalfEven() {
+        return new BigDecimal(numerator)
+                .divide(new BigDecimal(denominator), 0, RoundingMode.HALF_EVEN)
+                .longValueExact();
     }
 
     /** An approximation for reports and pictures. Replicated state must not depend on it. */

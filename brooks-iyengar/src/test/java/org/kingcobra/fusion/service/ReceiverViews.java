@@ -5,9 +5,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;
-import org.kingcobra.fusion.Fraction;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.SensorReport;
 
@@ -37,15 +37,15 @@ final class ReceiverViews {
     }
 
     /** Each receiver's estimate, exactly; receivers whose round does not fuse have none. */
-    List<Fraction> estimates() {
+    List<Rational> estimates() {
         return views.stream()
                 .flatMap(view -> BrooksIyengar.exactEstimate(parameters, view, estimator).stream())
                 .toList();
     }
 
     /** The distance between the lowest and the highest estimate. */
-    Fraction disagreement() {
-        List<Fraction> estimates = estimates();
+    Rational disagreement() {
+        List<Rational> estimates = estimates();
         checkArgument(!estimates.isEmpty(), "expected a receiver whose round fuses");
         return Collections.max(estimates).minus(Collections.min(estimates));
     }

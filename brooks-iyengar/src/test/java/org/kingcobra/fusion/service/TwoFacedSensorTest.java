@@ -16,9 +16,9 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Estimator;
-import org.kingcobra.fusion.Fraction;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.SensorReport;
@@ -50,9 +50,9 @@ class TwoFacedSensorTest {
         for (long[] falseReading : FALSE_READINGS) {
             views.add(view(falseReading));
         }
-        assertEquals(Fraction.of(683, 26), views.estimates().get(0)); // E1
-        assertEquals(Fraction.of(683, 26), views.estimates().get(3)); // E3
-        assertTrue(views.disagreement().compareTo(Fraction.of(0)) > 0);
+        assertEquals(Rational.of(683, 26), views.estimates().get(0)); // E1
+        assertEquals(Rational.of(683, 26), views.estimates().get(3)); // E3
+        assertTrue(views.disagreement().compareTo(Rational.of(0)) > 0);
     }
 
     @Test
@@ -69,7 +69,7 @@ class TwoFacedSensorTest {
             results.add(replica.closed(0));
             views.add(view(FALSE_READINGS[0])); // The first reading that was ordered counts.
         }
-        assertEquals(Fraction.of(0), views.disagreement());
+        assertEquals(Rational.of(0), views.disagreement());
         assertEquals(1, results.stream().distinct().count());
         assertEquals(1, replicas.stream().map(FusionRig::root).distinct().count());
     }

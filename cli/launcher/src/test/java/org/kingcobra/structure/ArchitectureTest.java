@@ -348,12 +348,12 @@ class ArchitectureTest {
             fusion        | java.lang.. java.math java.util java.util.function java.util.regex java.util.stream org.apiguardian.api
             bench.measure | java.. com.sun.management org.HdrHistogram com.google.common..
             """)
-    void somePackagesUseNoOtherOfOurs(String name, String allowed) {
+    void somePackagesUseNothingOfOursButFractions(String name, String allowed) {
         DescribedPredicate<JavaClass> usable = resideInAnyPackage(
                 words(allowed + " org.jspecify.. " + ROOT + name).toArray(String[]::new));
         forbid(
                 in(name),
-                not(usable)
+                not(usable.or(named(ROOT + "bft.model.Rational")))
                         .and(describe(
                                 "are no primitives",
                                 type -> !type.getBaseComponentType().isPrimitive())));
