@@ -3,15 +3,16 @@ package org.kingcobra.workload;
 import static org.kingcobra.sim.check.InvariantId.MONEY_IS_CONSERVED;
 import static org.kingcobra.sim.check.InvariantId.NO_DOUBLE_SPEND;
 
+import com.google.common.collect.Maps;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.HopCount;
 import org.kingcobra.mac.LedgerService;
-import org.kingcobra.mac.Supply;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
@@ -20,20 +21,19 @@ import org.kingcobra.sim.check.SimEvent.ReplicaState;
 import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.workload.ledger.ReferenceLedger;
 
 /**
  * Checks two invariants after every batch. The invariant {@code no-double-spend}: each coin is with the receiver of its
- * last spend. The invariant {@code money-is-conserved}: each minted coin is held or retired, and balances and
- * statements follow from the payments.
+ * last spend. The invariant {@code money-is-conserved}: each minted coin is held or retired, and the ledger
+ * follows the rules of its models.
  */
 final class MoneyInvariants implements Check {
-    private final CoinModel model;
-    private final AccountModel accounts;
+    private final ReferenceLedger model;
     private final Violations findings;
     private long checked;
 
-    MoneyInvariants(CoinModel model, AccountModel accounts, Violations findings) {
-        this.accounts = accounts;
+    MoneyInvariants(ReferenceLedger model, Violations findings) {
         this.model = model;
         this.findings = findings;
     }
@@ -48,49 +48,41 @@ final class MoneyInvariants implements Check {
     }
 
     private void onExecuted(Executed event) {
-        if (event.sequence() == model.sequence() && event.sequence() > checked) {
+        if (model.violation().isPresent()) {
+            Violation found = model.violation().get();
+            if (!findings.has(found.invariant())) {
+                add(found.invariant(), event, found.what());
+            }
+        } else if (event.sequence() == model.sequence() && event.sequence() > checked) {
             checked = event.sequence();
             LedgerService ledger = event.executor().service(LedgerService.class);
-            model.adopt(coin -> stateOf(coin, event));
-            conservation(event, ledger.supply());
+            expect(event, "the supply", model.supply(), ledger.supply());
             noDoubleSpend(event, ledger);
-            LedgerQueries.HopCount count = new LedgerQueries.HopCount();
-            Reply hops = event.executor().read(NamedRequest.TAG, NamedRequest.payloadOf(count));
-            accounts.differenceFrom(
-                            ledger,
-                            model,
-                            NamedRequest.answer(count, hops).orThrow().hops())
-                    .filter(difference -> findings.list().isEmpty()) // A misplaced coin makes the balances differ too.
-                    .ifPresent(difference -> add(MONEY_IS_CONSERVED, event, difference));
+            if (findings.list().isEmpty()) { // A misplaced coin makes the balances differ too.
+                Map<ClientId, Long> balances = model.balances();
+                expect(event, "the table of balances", balances, Maps.toMap(balances.keySet(), ledger::balance));
+                HopCount count = new HopCount();
+                Reply hops = event.executor().read(NamedRequest.TAG, NamedRequest.payloadOf(count));
+                expect(
+                        event,
+                        "the number of hops",
+                        model.hopCount(),
+                        NamedRequest.answer(count, hops).orThrow().hops());
+            }
         }
     }
 
-    private static Optional<LedgerQueries.CoinState> stateOf(CoinId coin, Executed event) {
-        LedgerQueries.HoldersOf query = new LedgerQueries.HoldersOf(List.of(coin));
-        return NamedRequest.answer(query, event.executor().read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
-                .value()
-                .map(states -> states.get(0));
-    }
-
-    private void conservation(Executed event, Supply supply) {
-        boolean kept = supply.isConserved()
-                && supply.minted() == model.minted()
-                && supply.retired() == model.retired()
-                && supply.reaped() == model.reaped();
-        if (!kept) {
-            add(
-                    MONEY_IS_CONSERVED,
-                    event,
-                    "minted " + model.minted() + ", retired " + model.retired() + " and reaped " + model.reaped()
-                            + " by the ordered commands, but the ledger reports " + supply);
+    private void expect(Executed event, String subject, Object expected, Object actual) {
+        if (!expected.equals(actual)) {
+            add(MONEY_IS_CONSERVED, event, subject + " should be " + expected + ", and is " + actual);
         }
     }
 
     private void noDoubleSpend(Executed event, LedgerService ledger) {
-        for (int serial = 1; serial <= model.coins(); serial++) {
-            CoinId coin = new CoinId(serial);
+        for (Map.Entry<Long, Optional<ClientId>> entry : model.owners().entrySet()) {
+            CoinId coin = new CoinId(entry.getKey());
             Optional<ClientId> owner = ledger.owner(coin);
-            Optional<ClientId> expected = model.coin(coin).owner();
+            Optional<ClientId> expected = entry.getValue();
             if (!owner.equals(expected)) {
                 add(
                         NO_DOUBLE_SPEND,

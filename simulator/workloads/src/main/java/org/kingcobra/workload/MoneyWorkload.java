@@ -1,10 +1,7 @@
 package org.kingcobra.workload;
 
 import java.util.List;
-import java.util.Optional;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
@@ -18,6 +15,7 @@ import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
+import org.kingcobra.workload.ledger.ReferenceLedger;
 
 /** Coins that are minted, paid by amount, merged, given away, given away twice, retired and reaped. The first client is the mint. */
 public final class MoneyWorkload implements Workload {
@@ -48,6 +46,12 @@ public final class MoneyWorkload implements Workload {
         return 2;
     }
 
+    /** The reference ledger signs each command again. */
+    @Override
+    public boolean signsDocuments() {
+        return true;
+    }
+
     @Override
     public Workload sized(Size other) {
         return new MoneyWorkload(other);
@@ -57,19 +61,18 @@ public final class MoneyWorkload implements Workload {
     public Session begin(Setting setting) {
         List<ClientId> clients = setting.clients();
         ClientId mint = clients.isEmpty() ? setting.genesis().replicas().get(0) : clients.get(0);
-        return new Trade(mint, clients);
+        return new Trade(mint, setting);
     }
 
     private final class Trade implements Session {
         private final LedgerConfiguration configuration;
         private final List<ClientId> clients;
-        private final CoinModel model;
-        private final AccountModel accounts = new AccountModel();
+        private final ReferenceLedger model;
 
-        Trade(ClientId mint, List<ClientId> clients) {
+        Trade(ClientId mint, Setting setting) {
             this.configuration = LedgerConfiguration.defaults(mint, SUPPLY_CAP);
-            this.clients = clients;
-            this.model = new CoinModel(mint);
+            this.clients = setting.clients();
+            this.model = new ReferenceLedger(configuration, setting.signers());
         }
 
         @Override
@@ -84,28 +87,12 @@ public final class MoneyWorkload implements Workload {
 
         @Override
         public Model model() {
-            return new Model() {
-                @Override
-                public Optional<Reply> apply(int service, Ordered command) {
-                    return model.apply(service, command);
-                }
-
-                @Override
-                public void answered(int service, Ordered command, Reply reply) {
-                    model.answered(command, reply);
-                    accounts.answered(service, command, reply);
-                }
-
-                @Override
-                public void onTime(long agreedTimeMicros) {
-                    model.onTime(agreedTimeMicros);
-                }
-            };
+            return model;
         }
 
         @Override
         public List<Check> invariants(Violations findings, Order order) {
-            return List.of(new MoneyInvariants(model, accounts, findings));
+            return List.of(new MoneyInvariants(model, findings));
         }
     }
 }

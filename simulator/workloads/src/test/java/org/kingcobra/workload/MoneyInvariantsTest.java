@@ -35,6 +35,7 @@ import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.ReplicaState;
 import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.workload.ledger.ReferenceLedger;
 
 /** Feeds a ledger and its model different commands, and expects the invariants to notice. */
 class MoneyInvariantsTest {
@@ -43,12 +44,11 @@ class MoneyInvariantsTest {
     private static final ClientId BOB = ServiceHarness.identity("bob").id();
     private static final ClientId CAROL = ServiceHarness.identity("carol").id();
 
-    private final ServiceHarness harness =
-            ServiceHarness.with(Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 1_000)));
-    private final CoinModel model = new CoinModel(MINT.id());
+    private final LedgerConfiguration configuration = LedgerConfiguration.defaults(MINT.id(), 1_000);
+    private final ServiceHarness harness = ServiceHarness.with(Ledger.mount(configuration));
+    private final ReferenceLedger model = new ReferenceLedger(configuration, List.of(MINT, ALICE));
     private final Violations findings = new Violations();
-    private final AccountModel accounts = new AccountModel();
-    private final MoneyInvariants invariants = new MoneyInvariants(model, accounts, findings);
+    private final MoneyInvariants invariants = new MoneyInvariants(model, findings);
 
     private void order(Identity who, RequestedOperation command) {
         order(who, command, command);
@@ -67,10 +67,8 @@ class MoneyInvariantsTest {
                 new Origin(ByteString.EMPTY, 0));
         Optional<Reply> expected = model.apply(forModel.service(), command);
         if (forLedger.equals(forModel)) {
-            assertEquals(expected.orElse(reply), reply);
+            assertEquals(Optional.of(reply), expected);
         }
-        model.answered(command, reply);
-        accounts.answered(forModel.service(), command, reply);
         Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
         invariants.on(new Executed(sequence, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
     }

@@ -6,7 +6,6 @@ import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -129,16 +128,8 @@ public final class LoneGroup implements Venue {
     }
 
     /** Runs a workload on this group to its end, or to its first violation. */
-    @SuppressWarnings("IllegalCatch") // A bug in the library may throw anything.
     public SimReport report(Scenario scenario, SimReport.Marks marks, Runnable workload) {
-        List<Violation> violations = new ArrayList<>();
-        try {
-            workload.run();
-        } catch (Breach breach) {
-            violations.add(violation(breach.invariant, String.valueOf(breach.getMessage()), breach));
-        } catch (RuntimeException | AssertionError | Invariants.BrokenInvariantError e) {
-            violations.add(violation(NO_LIBRARY_BUG, "library bug: " + e, e));
-        }
+        List<Violation> violations = violationIn(workload).stream().toList();
         return new SimReport(
                 scenario,
                 violations,
@@ -148,6 +139,19 @@ public final class LoneGroup implements Venue {
                 new TreeMap<>(),
                 harness.agreedTimeMicros(),
                 harness.sequence());
+    }
+
+    /** Runs some steps on this group, and returns the violation that has ended them. */
+    @SuppressWarnings("IllegalCatch") // A bug in the library may throw anything.
+    public Optional<Violation> violationIn(Runnable steps) {
+        try {
+            steps.run();
+            return Optional.empty();
+        } catch (Breach breach) {
+            return Optional.of(violation(breach.invariant, String.valueOf(breach.getMessage()), breach));
+        } catch (RuntimeException | AssertionError | Invariants.BrokenInvariantError e) {
+            return Optional.of(violation(NO_LIBRARY_BUG, "library bug: " + e, e));
+        }
     }
 
     private Violation violation(InvariantId invariant, String what, Throwable cause) {

@@ -263,14 +263,21 @@ final class LedgerOracle {
         return group.state().service(LedgerService.class);
     }
 
-    void send(Identity key, Request<?> request) {
-        judge(
-                request,
-                new LedgerStep(
-                        request,
-                        group.nextOperation(key.id()),
-                        /* isOfService= */ false,
-                        group.call(key, RequestedOperation.of(request))));
+    /** The request in a payload, if the models have a rule for it. */
+    Optional<Request<?>> decode(ByteString payload) {
+        return NamedRequest.decode(payload)
+                .flatMap(named -> rules.keySet().stream()
+                        .filter(type -> RecordCodec.of(type).name().equals(named.name()))
+                        .findFirst())
+                .flatMap(type -> NamedRequest.decode(payload, type))
+                .map(request -> (Request<?>) request);
+    }
+
+    Reply send(Identity key, Request<?> request) {
+        OperationId operation = group.nextOperation(key.id());
+        Reply reply = group.call(key, RequestedOperation.of(request));
+        judge(request, new LedgerStep(request, operation, /* isOfService= */ false, reply));
+        return reply;
     }
 
     void sendThroughService(Identity key, Request<?> request) {
@@ -298,16 +305,18 @@ final class LedgerOracle {
                         group.govern(AuthorityCommands.request(NamedRequest.payloadOf(request)))));
     }
 
-    void transfer(Identity key, LedgerCommand command) {
+    Reply transfer(Identity key, LedgerCommand command) {
         LedgerStep step = unsigned(
                 command, key.id(), group.call(key, new RequestedOperation(Ledger.TAG, command.toByteString())));
         judgeBatch(step, () -> payments.transfer(command, step));
+        return step.reply();
     }
 
-    void sendMalformed(Identity key, ByteString bytes) {
+    Reply sendMalformed(Identity key, ByteString bytes) {
+        Reply reply = group.call(key, new RequestedOperation(Ledger.TAG, bytes));
         judgeBatch(
-                unsigned("a malformed transfer", key.id(), group.call(key, new RequestedOperation(Ledger.TAG, bytes))),
-                () -> Reply.refused(CoreStatus.MALFORMED_COMMAND));
+                unsigned("a malformed transfer", key.id(), reply), () -> Reply.refused(CoreStatus.MALFORMED_COMMAND));
+        return reply;
     }
 
     void advance(long micros) {

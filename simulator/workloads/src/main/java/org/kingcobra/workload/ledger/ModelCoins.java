@@ -223,7 +223,7 @@ final class ModelCoins {
     /** The last sixteenth of the participants is kept for the mint. */
     boolean hasRoomFor(ClientId receiver, LedgerStep step) {
         long capacity = setup.heapBytes() / 6 / 512;
-        long limit = step.client().equals(LedgerSetup.MINT.id()) ? capacity : capacity - capacity / 16;
+        long limit = step.client().equals(setup.configuration().mint()) ? capacity : capacity - capacity / 16;
         String account = keys.accountOf(step.client());
         return participants.contains(receiver)
                 || (!keys.accountOf(receiver).equals(KeyHolders.NO_PARTY)
@@ -488,7 +488,7 @@ final class ModelCoins {
         step.expect("the number of hops", hops.size(), trueHops.size());
         for (Movement hop : hops.subList(number, hops.size())) {
             ClientId before = hop.previous() == 0
-                    ? LedgerSetup.MINT.id()
+                    ? setup.configuration().mint()
                     : hops.get(hop.previous() - 1).receiver();
             step.expect(
                     "a hop",

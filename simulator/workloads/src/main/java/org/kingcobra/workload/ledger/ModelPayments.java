@@ -49,8 +49,8 @@ final class ModelPayments {
         this.statements = statements;
     }
 
-    private static void requireMint(LedgerStep step) {
-        unless(step.client().equals(LedgerSetup.MINT.id()), LedgerStatus.NOT_THE_MINT);
+    private void requireMint(LedgerStep step) {
+        unless(step.client().equals(coins.setup.configuration().mint()), LedgerStatus.NOT_THE_MINT);
     }
 
     long mintable() {
@@ -96,10 +96,18 @@ final class ModelPayments {
         coins.keys.statusAsReceiver(mint.receiver()).orRefuse();
         List<Long> values = coins.split(mint.amount());
         step.mayRefuse(coins.rollsWith(values.size()) > coins.rollsMax(3), LedgerStatus.LEDGER_FULL);
+        int hopsBefore = coins.hops.size();
         coins.followChange(List.of(), step);
         Minted minted = issue(values, mint.receiver(), step);
         coins.followChange(List.of(mint.receiver()), step);
+        checkHops(coins.hops.size() - hopsBefore, values.size(), step);
         return minted;
+    }
+
+    /** Making change and merging add a bounded number of hops to those of the coins that the receiver gets. */
+    private void checkHops(int hops, int received, LedgerStep step) {
+        step.check(
+                hops <= HOPS_MAX || received > HOPS_MAX / 2 || coins.isNearlyFull(), "merges beyond its bound on hops");
     }
 
     private Minted issue(List<Long> values, ClientId receiver, LedgerStep step) {
@@ -233,9 +241,7 @@ final class ModelPayments {
         step.expect("the amount", amount, payment.amount());
         coins.followChange(List.of(payee), step);
         int hops = coins.hops.size() - hopsBefore;
-        step.check(
-                hops <= HOPS_MAX || paid.size() > HOPS_MAX / 2 || coins.isNearlyFull(),
-                "merges beyond its bound on hops");
+        checkHops(hops, paid.size(), step);
         noteLongList();
         if (payee.equals(Cashier.ACCOUNT) && !mayHaveUnlistedCoins && hops < HOPS_MAX / 2 && !coins.mayLackChange()) {
             // This account never locks a coin, so the ledger may merge all that it has received by amount.
