@@ -10,6 +10,7 @@ import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.group.SlowDiskRuns;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
 import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.internal.standalone.ScenarioOption;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.internal.workload.MapWorkload;
 import org.kingcobra.sim.random.RandomStream;
@@ -160,7 +161,7 @@ public final class Simulation {
     /**
      * Runs a scenario with the workload that it names.
      *
-     * @throws IllegalArgumentException if no workload has this name
+     * @throws IllegalArgumentException if no workload has this name, or it would ignore a part of the scenario
      */
     public static SimReport run(Scenario scenario) {
         return run(scenario, event -> {});
@@ -168,6 +169,7 @@ public final class Simulation {
 
     /** As {@link #run(Scenario)}, and passes each event to an observer. A workload with a group of its own has no events. */
     public static SimReport run(Scenario scenario, Observer observer) {
+        StandaloneWorkload.checkSupports(scenario.workload(), ScenarioOption.setIn(scenario));
         return StandaloneWorkload.named(scenario.workload())
                 .map(own -> own.run(scenario))
                 .orElseGet(() -> run(scenario, Workloads.named(scenario.workload()), observer));

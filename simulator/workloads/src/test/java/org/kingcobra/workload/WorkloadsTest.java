@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.InvariantId;
@@ -21,6 +22,7 @@ import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
@@ -138,6 +140,29 @@ class WorkloadsTest {
     void anUnknownWorkloadIsRefusedByNamingTheKnownOnes() {
         var refusal = assertThrows(IllegalArgumentException.class, () -> Workloads.named("coutner"));
         assertEquals("expected one of " + names() + ", got 'coutner'", refusal.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "ledger", "commerce", "accidents"})
+    void aWorkloadRejectsWhatItWouldIgnore(String workload) {
+        Scenario plain = Simulation.generate(1, 4, workload);
+
+        assertRejects("the fault plan", plain.with(FaultPlan.parse("byz,0,0-ever,EQUIVOCATOR")));
+        assertRejects("the fault plan", plain.healingAt(1));
+        assertRejects("the reconfiguration", Simulation.reconfiguring(plain.withReplicas(5), 1));
+        assertRejects(
+                "the standbys", plain.withReplicas(5).with(plain.deployment().withStandbys(1)));
+        assertRejects("the geography", plain.in(Geography.parse("rtt=300")));
+        assertRejects("the deployment", plain.with(plain.deployment().withEmptyFolders()));
+        assertRejects("the client settings", plain.with(plain.load().withClients(2)));
+        if (!workload.equals("core")) {
+            assertRejects("the number of replicas", plain.withReplicas(7));
+        }
+    }
+
+    private static void assertRejects(String option, Scenario scenario) {
+        var refusal = assertThrows(IllegalArgumentException.class, () -> Simulation.run(scenario));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("would ignore " + option + ":"), refusal::getMessage);
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.World;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.internal.standalone.ScenarioOption;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
@@ -48,7 +49,12 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
 
     private Schedules generated(PlantedBug bug, Optional<String> onlyWorkload) {
         int spareReplicas = bug.needsReconfiguration() ? ScheduleOptions.SPARE_REPLICAS : 0;
-        return new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), onlyWorkload, spareReplicas, 0, "");
+        Schedules needed =
+                new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), onlyWorkload, spareReplicas, 0, "");
+        // A workload that creates its own group may show the bug without these options.
+        return onlyWorkload.map(needed::suits).orElse(true)
+                ? needed
+                : new Schedules(seed, ScenarioOption.DEFAULT_REPLICAS, needed.kinds(), onlyWorkload, 0, 0, "");
     }
 
     private Outcome search(PlantedBug bug, LongFunction<Scenario> candidates) throws UsageException {

@@ -2,6 +2,8 @@ package org.kingcobra.cli.sim;
 
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.sim.internal.standalone.ScenarioOption;
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.scenario.Scenario;
 
 /** A replay string as a user typed it. */
@@ -14,7 +16,12 @@ final class ReplayString {
             throw new UsageException(SafeText.of(text) + " belongs to a test, as its workload is none of "
                     + Schedules.WORKLOADS + ": replay it there, with @SimTest(replay = \"...\")");
         }
-        return scenario;
+        try {
+            StandaloneWorkload.checkSupports(scenario.workload(), ScenarioOption.setIn(scenario));
+            return scenario;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("cannot replay " + SafeText.of(text) + ": " + e.getMessage());
+        }
     }
 
     private static Scenario scenario(String text) throws UsageException {

@@ -87,15 +87,19 @@ final class ScheduleOptions {
                     "invalid --replicas: expected " + REPLICAS_MIN + " to " + most + ", got " + replicas);
         }
         Set<FaultKind> kinds = faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
-        return new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys, geography());
+        Schedules schedules =
+                new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys, geography());
+        try {
+            schedules.workload().ifPresent(name -> StandaloneWorkload.checkSupports(name, schedules.options()));
+            return schedules;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("invalid options: " + e.getMessage());
+        }
     }
 
     private String geography() throws UsageException {
         try {
-            if (!Geography.of(geography, seed, replicas).isNone() && StandaloneWorkload.ALL.containsKey(workload)) {
-                throw new UsageException(
-                        "invalid --geography: the workload " + workload + " creates its own group, so choose another");
-            }
+            var unused = Geography.of(geography, seed, replicas);
             return geography;
         } catch (IllegalArgumentException e) {
             throw new UsageException("invalid --geography: " + e.getMessage());

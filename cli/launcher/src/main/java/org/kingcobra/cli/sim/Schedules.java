@@ -1,6 +1,7 @@
 package org.kingcobra.cli.sim;
 
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.check.StateComparison.Determinism;
 import org.kingcobra.sim.internal.core.CoreWorkload;
+import org.kingcobra.sim.internal.standalone.ScenarioOption;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.internal.start.AccidentsWorkload;
 import org.kingcobra.sim.random.RandomStream;
@@ -28,10 +30,10 @@ import org.kingcobra.workload.ledger.LedgerWorkload;
  *
  * @param kinds faults of other kinds are left out
  * @param workload its name; empty where each schedule picks one at random. Without spare replicas and standbys, the
- *     kinds of schedules then take turns
+ *     kinds of schedules then take turns, except for workloads that would ignore an option
  * @param spareReplicas by how many replicas the group grows and shrinks again
  * @param standbys how many standbys the group has beside its replicas
- * @param geography a text for {@link Geography#of}. With one, no standalone workload is selected
+ * @param geography a text for {@link Geography#of}
  */
 record Schedules(
         long seed,
@@ -83,7 +85,24 @@ record Schedules(
     }
 
     private Schedules standalone(String name) {
-        return geography.isEmpty() ? new Schedules(seed, replicas, kinds, Optional.of(name), 0, 0, "") : this;
+        return suits(name) ? new Schedules(seed, replicas, kinds, Optional.of(name), 0, 0, geography) : this;
+    }
+
+    /** Whether all options of these schedules take effect in the workload of this name. */
+    boolean suits(String name) {
+        return StandaloneWorkload.ignoredBy(name, options()).isEmpty();
+    }
+
+    /** The options that differ from their defaults. */
+    Set<ScenarioOption> options() {
+        return Sets.filter(EnumSet.allOf(ScenarioOption.class), option -> switch (option) {
+            case REPLICAS -> replicas != ScenarioOption.DEFAULT_REPLICAS;
+            case FAULTS -> !kinds.equals(EnumSet.allOf(FaultKind.class));
+            case RECONFIGURATION -> spareReplicas > 0;
+            case STANDBYS -> standbys > 0;
+            case GEOGRAPHY -> !geography.isEmpty();
+            case DEPLOYMENT, SETTINGS, CLIENTS -> false;
+        });
     }
 
     private Scenario scenarioOf(long own) {

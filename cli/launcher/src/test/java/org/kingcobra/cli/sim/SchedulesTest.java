@@ -38,6 +38,18 @@ class SchedulesTest {
     }
 
     @Test
+    void anOptionSkipsTheWorkloadsThatWouldIgnoreIt() {
+        List<String> names = LongStream.range(0, 24)
+                .mapToObj(Schedules.of(1, 7)::scenario)
+                .map(Scenario::workload)
+                .filter(List.of("core", "ledger", "commerce", "accidents")::contains)
+                .distinct()
+                .toList();
+
+        assertEquals(List.of("core"), names);
+    }
+
+    @Test
     void thePlainDrawHasUpgradesStandbysReconfigurationsAndTheCore() {
         assertEquals(
                 Set.of("usual", "core", "upgrade", "standbys", "reconfiguration"),

@@ -1,5 +1,8 @@
 package org.kingcobra.sim.internal.core;
 
+import java.util.EnumSet;
+import java.util.Set;
+import org.kingcobra.sim.internal.standalone.ScenarioOption;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
@@ -11,6 +14,11 @@ public final class CoreWorkload implements StandaloneWorkload {
     @Override
     public String name() {
         return NAME;
+    }
+
+    @Override
+    public Set<ScenarioOption> supportedOptions() {
+        return EnumSet.of(ScenarioOption.REPLICAS);
     }
 
     @Override

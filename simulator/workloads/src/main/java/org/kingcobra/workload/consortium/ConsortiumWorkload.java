@@ -9,13 +9,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.standalone.ScenarioOption;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
@@ -32,6 +35,11 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
     @Override
     public String name() {
         return NAME;
+    }
+
+    @Override
+    public Set<ScenarioOption> supportedOptions() {
+        return EnumSet.of(ScenarioOption.REPLICAS, ScenarioOption.FAULTS);
     }
 
     @Override
