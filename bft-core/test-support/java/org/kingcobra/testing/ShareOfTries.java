@@ -2,6 +2,8 @@ package org.kingcobra.testing;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
 import net.jqwik.api.lifecycle.PropagationMode;
 import net.jqwik.api.lifecycle.PropertyAttributes;
@@ -10,13 +12,15 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Runs every property with the share of its tries that the build asks for: a tenth in the first tier. The tests of each
- * module are compiled with this class. A property with a fixed seed keeps its tries, because it expects a certain sample.
- * So does one with its own discard ratio, because a small sample may hold too few cases that meet its assumption.
+ * Runs every property with the share of its tries that the build asks for: a tenth in the first tier, and a fiftieth if
+ * its method has the tag {@code heavy}. The tests of each module are compiled with this class. A property with a fixed
+ * seed keeps its tries, because it expects a certain sample. So does one with its own discard ratio, because a small
+ * sample may hold too few cases that meet its assumption.
  */
 public final class ShareOfTries implements AroundPropertyHook {
     private static final int PERCENT = Integer.getInteger("kingcobra.tries.percent", 100);
     private static final int JQWIK_DEFAULT_TRIES = 1_000;
+    private static final int HEAVY_DIVISOR = 5;
 
     /** This build's share of a number of seeds or tries, and at least one. The calling test needs the tag {@code scaled}. */
     public static int of(int all) {
@@ -44,7 +48,9 @@ public final class ShareOfTries implements AroundPropertyHook {
         keepsTries |= attributes.maxDiscardRatio().isPresent();
         if (PERCENT != 100 && !keepsTries) {
             int tries = attributes.tries().orElse(JQWIK_DEFAULT_TRIES);
-            attributes.setTries(of(tries));
+            boolean isHeavy = Stream.of(context.targetMethod().getAnnotationsByType(Tag.class))
+                    .anyMatch(tag -> tag.value().equals("heavy"));
+            attributes.setTries(of(isHeavy ? tries / HEAVY_DIVISOR : tries));
             attributes.setMaxDiscardRatio(tries); // The second tier judges the ratio, on a sample that is large enough.
         }
         return property.execute();

@@ -14,6 +14,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.CoreStatus;
@@ -72,11 +73,13 @@ class DecoderProperties {
             .toList();
 
     @Property(tries = 10_000)
+    @Tag("heavy")
     void anyBytesAreAnswered(@ForAll @Size(max = 60) byte[] bytes) {
         execute(ledger(), ByteString.copyFrom(bytes));
     }
 
     @Property(tries = 10_000)
+    @Tag("heavy")
     void commandsWithSomeBytesChangedAreAnswered(@ForAll("damaged") ByteString bytes) {
         PureLedger ledger = ledger();
         execute(ledger, bytes);

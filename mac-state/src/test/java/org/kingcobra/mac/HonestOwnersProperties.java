@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.ClientMemory;
@@ -53,6 +54,7 @@ class HonestOwnersProperties {
     private static final long SLIP_MICROS = ROUNDS_UNTIL_A_SLIP_IS_BROUGHT * ROUND_MICROS;
 
     @Property(tries = 20, edgeCases = EdgeCasesMode.NONE)
+    @Tag("heavy")
     void noHonestOwnerIsEverAccusedOrPaysTwiceAndEveryCheatIsCaught(@ForAll long seed) {
         new Town(seed).run();
     }

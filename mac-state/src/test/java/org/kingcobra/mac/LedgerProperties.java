@@ -41,6 +41,7 @@ class LedgerProperties {
 
     /** Each operation is compared with the model. */
     @Property(tries = 150, edgeCases = EdgeCasesMode.NONE)
+    @Tag("heavy")
     void operationsOnCoinsKeepReferencesOwnershipAndValue(@ForAll("steps") List<Step> steps) {
         CoinOperations operations = new CoinOperations(TransferRule::new);
         operations.run(steps);
@@ -62,6 +63,7 @@ class LedgerProperties {
     }
 
     @Property(tries = 30, edgeCases = EdgeCasesMode.NONE)
+    @Tag("heavy")
     void aRefusedCommandLeavesTheRootAsItWas(@ForAll("steps") List<Step> steps) {
         new CoinOperations(TransferRule::new).watchingRefusals().run(steps);
     }

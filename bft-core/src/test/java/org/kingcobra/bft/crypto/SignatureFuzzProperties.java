@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Identities;
@@ -38,6 +39,7 @@ class SignatureFuzzProperties {
     }
 
     @Property(tries = 300)
+    @Tag("heavy")
     void everyFlippedBitIsNoticedByAll(@ForAll @IntRange(max = 511) int bit, @ForAll @Size(32) byte[] content) {
         Digest message = Digest.of(content);
         byte[] signature = ALICE.sign(message).toByteArray();

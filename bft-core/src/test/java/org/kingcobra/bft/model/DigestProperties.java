@@ -15,6 +15,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.From;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.internal.util.ByteStrings;
 
@@ -46,6 +47,7 @@ class DigestProperties {
     }
 
     @Property
+    @Tag("heavy")
     void aDigestIsTheSha256OfAllPieces(@ForAll @Size(max = 6) List<@From("pieces") ByteString> pieces) {
         Digest.Hasher hasher = Digest.hasher();
         pieces.forEach(hasher::add);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Command;
@@ -37,6 +38,7 @@ class LaterDeclarationsProperties {
     record Later(int number) {}
 
     @Property(tries = 200)
+    @Tag("heavy")
     void noDeclarationOfVersionTwoChangesTheStepsOrAnswersOfVersionOne(
             @ForAll Set<Addition> additions, @ForAll @Size(30) List<@IntRange(max = 500) Integer> steps) {
         ServiceHarness old = ServiceHarness.with(release(Set.of()));

@@ -16,6 +16,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.RefusedException;
@@ -99,6 +100,7 @@ class ServiceIndexProperties {
     }
 
     @Property(tries = 200)
+    @Tag("heavy")
     void everyRangeEqualsTheModel(@ForAll("steps") List<Step> before, @ForAll("steps") List<Step> after) {
         TreeMap<String, Player> model = new TreeMap<>();
         ServiceHarness harness = ServiceHarness.with(Services.mount(1, "league", League::new));

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.kingcobra.bft.model.Digest;
 
 /** Frozen states stay the same while the live state changes, is undone and is digested. */
@@ -69,6 +70,7 @@ class FrozenStateProperties {
     }
 
     @Property(tries = 300)
+    @Tag("heavy")
     void aFrozenStateStaysAndFollowsFromTheContentsAlone(@ForAll long seed) throws MalformedStateException {
         Random random = new Random(seed);
         Contents contents = new Contents();
@@ -129,6 +131,7 @@ class FrozenStateProperties {
 
     /** Pages are large enough here to keep overwritten values. They are first read many versions later. */
     @Property(tries = 50)
+    @Tag("heavy")
     void oldPagesOfColumnsStay(@ForAll long seed) {
         Random random = new Random(seed);
         Journal journal = new Journal(2_048);

@@ -36,6 +36,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.store.SortKey;
@@ -293,6 +294,7 @@ class RecordCodecProperties {
     }
 
     @Property
+    @Tag("heavy")
     void theOldReleaseReadsAllThatTheNewOneWritesAtTheOldVersion(
             @ForAll("types") GeneratedType type, @ForAll Random random) throws MalformedStateException {
         Object value = type.value(random);

@@ -12,6 +12,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Message;
@@ -50,6 +51,7 @@ class CensorshipProperties {
     }
 
     @Property(tries = 100)
+    @Tag("heavy")
     void theLeaderIsSuspected(@ForAll("attacks") Attack attack) {
         assertSuspectedWithin(SUSPECTED_MILLIS, attack);
     }

@@ -15,6 +15,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientInstance;
@@ -27,6 +28,7 @@ class ClientWindowProperties {
     private record Step(long floorRise, int offset, int operations, int resultBytes) {}
 
     @Property(tries = 500)
+    @Tag("heavy")
     void aWindowBehavesAsAMapFromItsFloorUpwards(@ForAll("steps") List<Step> steps) throws Exception {
         ClientWindow window = new ClientWindow(
                 ClientInstance.sole(ServiceHarness.identity("alice").id()), 1, 0, 0);

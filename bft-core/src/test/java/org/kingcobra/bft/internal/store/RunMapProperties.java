@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -145,6 +146,7 @@ class RunMapProperties {
     }
 
     @Property(tries = 200)
+    @Tag("heavy")
     void theMapEqualsItsModelAndSettlesWithinItsBounds(@ForAll long seed) throws MalformedStateException {
         Copy copy = play(seed);
         for (int idle = 0; copy.endBatch() > 0; idle++) {
@@ -271,6 +273,7 @@ class RunMapProperties {
     }
 
     @Property(tries = 100)
+    @Tag("heavy")
     void anErasureLeavesOnlyLiveEntriesAlsoInARestoredCopy(@ForAll long seed) throws MalformedStateException {
         Copy running = play(seed);
         running.map.markStale();

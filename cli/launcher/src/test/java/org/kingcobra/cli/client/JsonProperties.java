@@ -13,6 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.formats.GeneratedType;
@@ -27,6 +28,7 @@ class JsonProperties {
     }
 
     @Property(shrinking = ShrinkingMode.OFF)
+    @Tag("heavy")
     void printedJsonIsReadBackAsTheCanonicalBytes(@ForAll("types") GeneratedType type, @ForAll Random random)
             throws MalformedStateException {
         ApiSchema schema = GeneratedType.schemaOf(List.of(type.newer()), 2);
