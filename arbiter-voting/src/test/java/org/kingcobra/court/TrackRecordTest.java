@@ -120,6 +120,7 @@ class TrackRecordTest {
 
     /** Every second claim is just, and each careful arbiter errs in one case of eleven. */
     @Test
+    @Tag("full")
     void arbitersThatAlwaysVoteForOneSideAreNamed() {
         List<Verdict> alarms = alarmsAfter(IntStream.range(0, 52)
                 .mapToObj(job -> IntStream.range(0, 7)
@@ -170,6 +171,7 @@ class TrackRecordTest {
     }
 
     @Test
+    @Tag("full")
     void theRecordNamesFewRealJudges() throws IOException {
         List<Map<Integer, Boolean>> cases = realVotes();
         List<String> table = new ArrayList<>();

@@ -38,8 +38,14 @@ class CompactionTest {
     private final SplittableRandom random = new SplittableRandom(5);
     private final Set<Long> pinned = new TreeSet<>();
 
+    @Test
+    void rollsPinnedWithManyKeysStopNoPayment() {
+        attack(Pin.WITH_MANY_KEYS, 4, 64, 100);
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "WITH_MANY_KEYS", mode = EnumSource.Mode.EXCLUDE)
+    @Tag("full")
     void pinnedRollsStopNoPaymentAmongFourParties(Pin pin) {
         attack(pin, 4, 64, 100);
     }
@@ -84,6 +90,7 @@ class CompactionTest {
 
     /** Transferred coins are not listed, so the four rolls of one request rarely hold two that can be merged. */
     @Test
+    @Tag("full")
     void timeAloneMakesRoomInATableThatIsFullOfTransferredDust() {
         int rolls = 256;
         int count = rolls * Rolls.COINS - 1;

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.Decoded;
@@ -98,6 +99,7 @@ class DoubleSpendTest {
     }
 
     @Test
+    @Tag("full")
     void buryingHopsInTileFilesDoesNotHideADoubleSpend() {
         PaymentSlip slip = Evidence.slip(ALICE, EscrowCommands.SLIP_MICROS_MAX, spend(2, 0, CAROL), spend(1, 0, CAROL));
         cast.transfers(ALICE, spend(1, 0, BOB));

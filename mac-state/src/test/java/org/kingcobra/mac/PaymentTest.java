@@ -147,6 +147,7 @@ class PaymentTest {
     }
 
     @Test
+    @Tag("full")
     void aShopPaysOutThousandsOfSmallPaymentsAtOnce() {
         takeAndPayOut(5_000);
     }

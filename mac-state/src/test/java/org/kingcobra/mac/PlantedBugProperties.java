@@ -9,6 +9,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
 import net.jqwik.api.lifecycle.PropagationMode;
@@ -31,6 +32,7 @@ class PlantedBugProperties {
     @Property(tries = 100, seed = "7", edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.FULL)
     @ShrinksTo({"MINT coin#0 by participant 0 to 0", "TRANSFER coin#0 by participant 1 to 0"})
     @AddLifecycleHook(value = IsFoundAndShrunk.class, propagateTo = PropagationMode.NO_DESCENDANTS)
+    @Tag("full")
     void anybodyCanTransferAnything(@ForAll("steps") List<Step> steps) {
         new CoinOperations(state -> new TransferRule(state) {
                     @Override
@@ -50,6 +52,7 @@ class PlantedBugProperties {
         "TRANSFER coin#0 by participant 0 to 0"
     })
     @AddLifecycleHook(value = IsFoundAndShrunk.class, propagateTo = PropagationMode.NO_DESCENDANTS)
+    @Tag("full")
     void aCoinInEscrowCanBeTransferred(@ForAll("steps") List<Step> steps) {
         new CoinOperations(state -> new TransferRule(state) {
                     @Override

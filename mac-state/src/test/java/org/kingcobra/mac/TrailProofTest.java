@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -104,6 +105,7 @@ class TrailProofTest {
     }
 
     @Test
+    @Tag("full")
     void noByteOfTheProofCanBeChanged() {
         ByteString encoded = asked().encode();
         Digest root = stateRoot();

@@ -23,6 +23,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +105,7 @@ class KeyFilesTest {
     }
 
     @Test
+    @Tag("full")
     void aChangedByteGivesARefusalOrTheSameKey() throws Exception {
         Path file = directory.resolve("alice.p12");
         KeyFiles.write(file, ALICE, PASSWORD);

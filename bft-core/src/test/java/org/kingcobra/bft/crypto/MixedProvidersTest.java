@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
@@ -30,6 +31,7 @@ class MixedProvidersTest {
     private static final BigInteger SECRET = Edwards.sha512(ByteString.copyFromUtf8("a divisive client"));
 
     @Test
+    @Tag("full")
     void torsionedSignaturesDoNotDivideReplicasOnDifferentProviders() {
         List<byte[]> envelopes = new ArrayList<>();
         for (int torsion = 0; torsion < 8; torsion++) {

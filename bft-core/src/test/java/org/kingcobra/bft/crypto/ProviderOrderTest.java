@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Identities;
@@ -61,6 +62,7 @@ class ProviderOrderTest {
     }
 
     @Test
+    @Tag("full")
     void anOlderKeyFileIsReadUnderAnotherProviderOrder() throws Exception {
         Path file = directory.resolve("alice.p12");
         KeyFiles.write(file, ALICE, PASSWORD);

@@ -106,6 +106,7 @@ class SignatureRuleTest {
 
     /** With a key of prime order, verifiers differ only on nonces with a component of small order. */
     @Test
+    @Tag("full")
     void aNonceWithASmallComponentIsRefusedHoweverOftenOneTries() {
         for (long attempt = 0; attempt < 40; attempt++) {
             Claim claim = torsioned(0, 1 + attempt % 7, 1_000 + attempt);

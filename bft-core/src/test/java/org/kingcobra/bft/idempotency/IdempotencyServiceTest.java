@@ -142,6 +142,7 @@ class IdempotencyServiceTest {
     }
 
     @Test
+    @Tag("full")
     void anIdOutlastsAnyNumberOfOthers() {
         group = ServiceHarness.with(COUNTER, IdempotencyService.mount());
         counted("a");

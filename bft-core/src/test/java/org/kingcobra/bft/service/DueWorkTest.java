@@ -98,6 +98,7 @@ class DueWorkTest {
     }
 
     @Test
+    @Tag("full")
     void aChainThroughTwoServicesHasTheSameLimit() {
         record Ping() {}
         record Pong() {}

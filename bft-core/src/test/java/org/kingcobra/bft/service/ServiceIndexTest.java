@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.kingcobra.bft.Answer.Done;
@@ -134,6 +135,7 @@ class ServiceIndexTest {
     }
 
     @Test
+    @Tag("full")
     void aLaterIndexIsBuiltInStepsWhileTheMapChangesAndTheReplicaRestarts() {
         upgrade((service, invoices) -> byAmount(service.since(2), invoices));
         readClockOnce();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,7 @@ class ServiceSettingsTest {
     }
 
     @Test
+    @Tag("full")
     void aServiceReachesItsThousandthReleaseAndStillNamesAChange() {
         ServiceHarness group = running(release(1), 1);
         for (int number : List.of(2, 63, 64, 127, 128, 129, 999, 1_000)) {

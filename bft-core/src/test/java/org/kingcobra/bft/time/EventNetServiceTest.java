@@ -63,6 +63,7 @@ class EventNetServiceTest {
     }
 
     @Test
+    @Tag("full")
     void aRealGroupGivesTheNotesGraphTheSameStamps() {
         CausalGraph notes = CausalGraphTest.NOTES;
         try (ReplicaGroup group = Replicas.embedded(4, EventNetService.mount())) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.OperationId;
@@ -98,6 +99,7 @@ class ProofFileTest {
     }
 
     @Test
+    @Tag("full")
     void aReceiptWithAnyByteChangedAddedOrCutOffIsRefused() {
         ByteString file = ProofFile.of(
                         Kind.RECEIPT, REPLACED, BATCH.parts(1, List.of(NEW, REPLICAS.get(1), REPLICAS.get(2))))

@@ -212,6 +212,7 @@ class RoundsTest {
     }
 
     @Test
+    @Tag("full")
     void aFullWindowOfTheLargestChannelClosesInOneCommand() {
         FusionRig rig = FusionRig.of(rules(50, 16));
         List<Long> window =

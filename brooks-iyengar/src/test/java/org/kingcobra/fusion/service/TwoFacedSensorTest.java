@@ -10,6 +10,7 @@ import static org.kingcobra.fusion.service.FusionRig.interval;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Reply;
@@ -155,6 +156,7 @@ class TwoFacedSensorTest {
     }
 
     @Test
+    @Tag("full")
     void aFaultySensorWithOneOrderedReadingLooksTheSameToAll() {
         // Only one of the readings reaches the group, so there is no proof and no disagreement.
         FusionRig one = FusionRig.of(5, 1);

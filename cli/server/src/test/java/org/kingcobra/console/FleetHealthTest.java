@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
@@ -113,6 +114,7 @@ class FleetHealthTest {
     }
 
     @Test
+    @Tag("full")
     void aStrangerWhoFloodsAServiceWithAlarmsHidesNoSensorOfANamedOwner() {
         for (int flood = 0; flood < MANY; flood++) {
             bridge.call(new AddTruck(new CreateChannel("a" + flood, rules)));

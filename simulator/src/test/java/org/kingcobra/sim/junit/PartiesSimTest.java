@@ -208,6 +208,7 @@ class PartiesSimTest {
     }
 
     @Test
+    @Tag("full")
     void aCheckFindsThatAnyPartyMayRead() {
         Sim sim = calm(2, 1);
         checked(sim, AnyParty::new, draw -> new Mine());
@@ -320,6 +321,7 @@ class PartiesSimTest {
     }
 
     @Test
+    @Tag("full")
     void aGovernedSetUpThatTheServiceRefusesFailsTheTest() {
         Sim sim = calm(1, 1);
         sim.service(Licences::new).setUp(new Revoke(7));
@@ -346,6 +348,7 @@ class PartiesSimTest {
     }
 
     @Test
+    @Tag("full")
     void aRestartEmptiesAStaticCache() throws ReflectiveOperationException {
         Sim sim = new Sim();
         caching(sim);

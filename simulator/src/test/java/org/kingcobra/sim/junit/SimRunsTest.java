@@ -153,6 +153,7 @@ class SimRunsTest {
     }
 
     @Test
+    @Tag("full")
     void theSmallestRunThatFailedIsReportedThoughItWouldPassTheNextTime() {
         AtomicInteger runs = new AtomicInteger();
         // After a first boot from empty folders, the services are made once the run has been counted.
@@ -184,6 +185,7 @@ class SimRunsTest {
     }
 
     @Test
+    @Tag("full")
     void theStringOfAFailureReplaysItAndPassesWithAServiceThatIsFixed() {
         List<String> lines = failure(ClockReader::new).lines().toList();
         String replay = lines.stream()

@@ -44,11 +44,13 @@ class FreshTimeScenariosTest {
     }
 
     @Test
+    @Tag("full")
     void aCommandSeesAFreshTimeAfterTheQuorumWasLost() {
         holds("crash,2,500000+crash,3,500000+restart,2,3500000,KILLED+restart,3,3500000,KILLED");
     }
 
     @Test
+    @Tag("full")
     void aCommandSeesAFreshTimeAfterTheWholeGroupRestarts() {
         holds("crash,0,500000+crash,1,500000+crash,2,500000+crash,3,500000+restart,0,3500000,KILLED"
                 + "+restart,1,3500000,KILLED+restart,2,3500000,KILLED+restart,3,3500000,KILLED");

@@ -36,7 +36,7 @@ class LivenessScenariosTest {
     @ParameterizedTest
     @MethodSource("uselessBehaviours")
     @Attack("L2")
-    @Tag("scaled")
+    @Tag("full")
     void aLeaderThatIsOfNoUseIsReplacedSoon(Behaviour behaviour) {
         int replaced = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
@@ -179,7 +179,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L5")
-    @Tag("scaled")
+    @Tag("full")
     void readingsOfClocksThatAreCenturiesOffConvinceNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4)

@@ -41,7 +41,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("E7")
-    @Tag("scaled")
+    @Tag("full")
     void replicasThatStartOneAfterTheOtherInAnyOrderFindEachOther() {
         for (List<Integer> order :
                 ShareOfTries.of(List.copyOf(Collections2.orderedPermutations(List.of(0, 1, 2, 3))))) {
@@ -55,7 +55,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"E9", "S7", "S8"})
-    @Tag("scaled")
+    @Tag("full")
     void aFaultyReplicaAmongTheDonorsCostsTimeAndNothingElse() {
         boolean hasGivenAManifest = false;
         boolean hasGivenAChunk = false;
@@ -82,7 +82,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"S6", "L15"})
-    @Tag("scaled")
+    @Tag("full")
     void aFalseStatusMisleadsNoNewcomer() {
         long behaviours = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
@@ -114,7 +114,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("E8")
-    @Tag("scaled")
+    @Tag("full")
     void aReplicaCatchesUpWhileTheOthersGoOn() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 250)).cutOff(3, 2_000, 200_000);
@@ -138,7 +138,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"L16", "L8"})
-    @Tag("scaled")
+    @Tag("full")
     void aLeaderInAPartitionThatHealsIsFollowedOrReplaced() {
         TreeSet<Long> regencies = new TreeSet<>();
         for (long at = 1_000; at < 20_000; at += 20_000 / TestCluster.seeds(10)) {

@@ -152,7 +152,7 @@ class RestartScenariosTest {
     }
 
     @Test
-    @Tag("scaled")
+    @Tag("full")
     void aWholeGroupThatIsKilledAgainAndAgainLosesNoAcknowledgedOperation() {
         for (int seed = 0; seed < 2 * TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4).rough();
@@ -224,6 +224,7 @@ class RestartScenariosTest {
 
     @Test
     @Attack("L5")
+    @Tag("full")
     void aClockThatJumpsAnHourUnderLoadMovesNoOthersLeader() {
         for (int follower = 1; follower < 4; follower++) {
             TestCluster cluster = TestCluster.of(follower, 4)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.internal.message.Message;
@@ -30,6 +31,7 @@ class SlowDisksTest {
             STALLING | 2 | 5  | [0, 1, 2, 3]
             HUNG     | 2 | 5  | [0, 1, 2, 3]
             """)
+    @Tag("full")
     void aReplicaDoesNotLeadWhileItsDiskIsSlow(DiskFaultKind kind, int replicaId, long untilSeconds, String expected) {
         Scenario scenario = SlowDiskRuns.of(Simulation.generate(1, 4, "counter"), RandomStream.named(1, "disk"))
                 .with(new FaultPlan(List.of(

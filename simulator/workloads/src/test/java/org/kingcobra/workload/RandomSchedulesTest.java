@@ -112,7 +112,7 @@ class RandomSchedulesTest {
     }
 
     @Test
-    @Tag("scaled")
+    @Tag("full")
     void randomSchedulesViolateNothing() {
         LongStream.range(1_000, 1_000 + ShareOfTries.of(25)).forEach(seed -> {
             Scenario scenario = Simulation.generate(seed, 4);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
@@ -130,6 +131,7 @@ class SensorWorkloadTest {
     }
 
     @Test
+    @Tag("full")
     void aFaultySensorThatIsAssumedHonestIsFound() {
         measure();
         assertTrue(

@@ -12,6 +12,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -174,6 +175,7 @@ class ReadRunnersTest {
 
     @ParameterizedTest
     @CsvSource({"1, 500", "1, 4000", "1, " + (WAIT_MICROS - 1), "8, " + (WAIT_MICROS - 1)})
+    @Tag("full")
     void aRunnerGainsLittleByAnsweringBeforeTheWaitEnds(int callers, long lateMicros) {
         odd = read -> answer(read, read.query().isPresent() ? roundTripMicros + lateMicros : 1, MARK, "true");
         assertKeepsItsRate(callers);

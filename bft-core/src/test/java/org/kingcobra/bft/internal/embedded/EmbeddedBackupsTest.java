@@ -70,6 +70,7 @@ class EmbeddedBackupsTest {
     }
 
     @Test
+    @Tag("full")
     void aGroupInMemoryGoesOnInAFolderOfAnotherSize() throws Exception {
         Backups.Backup backup = backUp(1, 300);
 
@@ -157,6 +158,7 @@ class EmbeddedBackupsTest {
     }
 
     @Test
+    @Tag("full")
     void aBackupWithANewerCheckpointCannotHideTheWarningOfAnOlderOne() throws Exception {
         GroupOptions options = GroupOptions.in(folder.resolve("old"));
         Path newer = folder.resolve("newer");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -153,6 +154,7 @@ class FloodsTest {
     }
 
     @Test
+    @Tag("full")
     void repeatsOfSmallResultsUseUpTheKeysShare() {
         List<RequestedOperation> commands = Collections.nCopies(4_096, typed(new Positive(1)));
         assertEquals(4_096, answered(harness.order(envelope(MALLORY, 1, commands))));
@@ -187,6 +189,7 @@ class FloodsTest {
 
     /** On a small heap, one envelope of repeats fills the answers of a batch. */
     @Test
+    @Tag("full")
     void aKeyThatSeemedCheapAndThenRepeatsLargeResultsDelaysOthersByAFewBatches() {
         BatchExecutor executor = executor(ExecutionLimits.SEQUENTIAL.withinHeap(64 << 20, /* isOnDisk= */ true));
         RequestPool pool = new RequestPool(1_024, 1_024, Limits.ENVELOPE_BYTES_MAX);

@@ -9,6 +9,7 @@ import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.CoreStatus;
@@ -112,6 +113,7 @@ class RecallTest {
     }
 
     @Test
+    @Tag("full")
     void theLargestAnswerCanBeRecalledAndIsChargedToItsClient() {
         int count = 5;
         for (int i = 1; i <= count; i++) {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
@@ -196,6 +197,7 @@ class HistoryProofTest {
     }
 
     @Test
+    @Tag("full")
     void anyDamagedByteLeavesOnlyTrueBatches() {
         for (int i = 0; i < FIRST.size(); i++) {
             byte[] bytes = FIRST.toByteArray();

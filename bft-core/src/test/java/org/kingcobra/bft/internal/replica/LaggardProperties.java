@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import org.kingcobra.bft.Durability;
 
@@ -56,6 +57,7 @@ class LaggardProperties {
 
     /** A replica is silent while it installs a state, here for more than 20 leader timeouts. */
     @Property(tries = 2)
+    @Tag("full")
     void aLaggardNeedsOneStateAlthoughItsInstallOutlastsCheckpointsAndLeaders(@ForAll boolean isDurable) {
         InMemoryGroup group = new InMemoryGroup(4);
         group.ballast = "b".repeat(100_000);

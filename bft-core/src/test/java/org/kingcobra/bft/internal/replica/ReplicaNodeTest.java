@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
@@ -226,6 +227,7 @@ class ReplicaNodeTest {
     }
 
     @Test
+    @Tag("full")
     void theWholeGroupResumesFromItsDisksAfterLosingUnsyncedBytes() {
         startAll();
         for (int round = 0; round < 6; round++) {

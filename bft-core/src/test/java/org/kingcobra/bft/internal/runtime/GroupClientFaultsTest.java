@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Identities;
@@ -75,6 +76,7 @@ class GroupClientFaultsTest {
     }
 
     @Test
+    @Tag("full")
     void theFaultsOfOneReplicaAreBoundedAndDoNotCrowdOutThoseOfAnother() {
         int falseAnswers = FaultLog.FAULTS_OF_A_KIND_MAX + 1;
         for (int i = 1; i <= falseAnswers; i++) {

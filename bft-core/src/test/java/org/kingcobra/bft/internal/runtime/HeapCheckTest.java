@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
@@ -40,6 +41,7 @@ class HeapCheckTest {
     }
 
     @Test
+    @Tag("full")
     void aReplicaDoesNotStartWithAFarSmallerHeap(@TempDir Path folder) {
         GroupConfig config = GroupConfig.create(
                 folder,

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client.EventGap;
 import org.kingcobra.bft.Client.TopicEvent;
@@ -83,6 +84,7 @@ class TopicSubscriptionTest {
     }
 
     @Test
+    @Tag("full")
     void withOneReplicaDownAndOneFarBehindTheFirstEventIsStillFound() {
         group.eventBytesMax = 1 << 20;
         int lead = 1_000; // more than there is room for

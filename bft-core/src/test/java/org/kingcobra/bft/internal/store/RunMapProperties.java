@@ -254,6 +254,7 @@ class RunMapProperties {
     }
 
     @Example
+    @Tag("full")
     void aQueueCostsLittleAlsoAfterOtherKeys() {
         Journal journal = new Journal();
         RunMap map = new RunMap("test", journal);

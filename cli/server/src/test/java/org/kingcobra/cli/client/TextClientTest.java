@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -139,6 +140,7 @@ class TextClientTest {
     }
 
     @Test
+    @Tag("full")
     void twoProcessesOfOneKeyPayAtTheSameTime() throws UsageException {
         try (TextGroup group = new TextGroup()) {
             group.run("authority", "mint 12 alice");

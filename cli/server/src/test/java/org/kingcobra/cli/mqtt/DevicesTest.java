@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,7 @@ class DevicesTest {
     }
 
     @Test
+    @Tag("full")
     void threeMakesFuseInOneChannelAndTheSilentSensorIsNamed() {
         List<String> own = List.of("hall/b=tele/boiler#/DS-1/T", "hall/c=tele/boiler#/DS-2/T", "hall/d=shellies/ht/t");
         BridgeRig rig = new BridgeRig(

@@ -17,7 +17,7 @@ class ByzantineReplicaTest {
     private static final int[] SIZES = {4, 4, 5, 6, 7, 10};
 
     @Test
-    @Tag("scaled")
+    @Tag("full")
     void anyBehavioursOfAnyFReplicasAreSurvived() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             survives(seed);

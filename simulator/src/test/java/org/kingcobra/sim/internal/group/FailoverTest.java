@@ -151,6 +151,7 @@ class FailoverTest {
      * (docs/decisions/0018-no-second-proposer.md).
      */
     @Test
+    @Tag("full")
     void aPerfectFailureDetectorWouldSaveThePingTimeoutAndNoMore() {
         Consumer<Run> stall = run -> {
             run.group.clock(0).pause();
@@ -244,7 +245,7 @@ class FailoverTest {
     /** A rejoin begins a membership, into which the regency is carried. */
     @ParameterizedTest
     @MethodSource("leaderAndFollower")
-    @Tag("scaled")
+    @Tag("full")
     void aWipedReplicaRejoinsWithoutAPause(int replicaId) {
         Run run = new Run(replicaId, 4, FAST, 400);
         run.group.after(FAULT_MICROS, () -> run.kill(replicaId));
@@ -257,6 +258,7 @@ class FailoverTest {
 
     /** Its links are so slow that the group passes several checkpoints during one transfer. */
     @Test
+    @Tag("full")
     void oneStateAndTheDecisionsAfterItAreEnoughToCatchUp() {
         Run run = new Run(1, 4, FAST, 200);
         run.group.network().setPolicy(new LinkPolicy(4_000, 100, 0, 0, 0));

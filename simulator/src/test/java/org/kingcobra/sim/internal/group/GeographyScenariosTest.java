@@ -57,6 +57,7 @@ class GeographyScenariosTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"rtt=160", "rtt=300"})
+    @Tag("full")
     void distanceDeposesNobody(String geography) {
         assertEquals(0, measured(DistantRun.light(geography, 5, 21)).deposed());
     }

@@ -85,7 +85,7 @@ class SimGroupTest {
 
     @ParameterizedTest
     @MethodSource("smallSizes")
-    @Tag("scaled")
+    @Tag("full")
     void aCrashedLeaderIsReplacedWheneverItCrashes(int replicas) {
         for (int seed = 0; seed < TestCluster.seeds(40); seed++) {
             SimGroup group = group(seed, replicas);
