@@ -83,8 +83,11 @@ class EscrowTest {
         int escrows = 1_000;
         cast.done(Cast.MINT, new Mint(1, escrows, CAROL.id()));
         for (int i = 0; i < escrows; i++) {
-            cast.done(CAROL, new OpenEscrow(List.of(spend(4 + i, 0, BOB)), DEADLINE_MICROS));
+            cast.harness
+                    .execute(CAROL, new OpenEscrow(List.of(spend(4 + i, 0, BOB)), DEADLINE_MICROS))
+                    .orThrow();
         }
+        assertEquals(List.of(), cast.ledger().audit());
         cast.harness.advanceTo(DEADLINE_MICROS);
         assertTrue(cast.ledger().supply().escrowed() > 0);
         EscrowId last = EscrowId.of(new OperationId(CAROL.id(), escrows));

@@ -196,7 +196,7 @@ class ServiceSimTest {
             service.command(
                     Count.class,
                     (count, call) -> call.after(Duration.ZERO, new Tick()).number());
-            service.timer(Tick.class, (tick, call) -> call.after(Duration.ofSeconds(1), tick));
+            service.timer(Tick.class, (tick, call) -> call.after(Duration.ofHours(12), tick));
         };
         lockers(sim, ticking, random -> FOR_A_YEAR).setUp(new Count()).atEnd(lockers -> {
             throw new IllegalStateException(lockers.rented.size() + " are rented");
