@@ -29,6 +29,14 @@ class MoneyWorkloadsTest {
         assertEquals(report.trace(), Simulation.run(scenario).trace());
     }
 
+    /** This schedule asks for the outcome of a transaction whose coin has moved hundreds of times since. */
+    @Test
+    @Tag("full")
+    void theModelLooksNoFurtherBackThanTheLedger() {
+        assertEquals(
+                List.of(), Simulation.run(Simulation.generate(6, 4, "ledger")).violations());
+    }
+
     @Test
     @Tag("nightly")
     void theLedgerGivesEachRefusalThatASmallStateAllows() {

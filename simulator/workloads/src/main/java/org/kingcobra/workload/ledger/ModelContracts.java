@@ -49,6 +49,9 @@ import org.kingcobra.mac.ledger.HopKind;
 
 /** The rules for what others sign: payment slips, joint transactions, and the goods receipts that those move. */
 final class ModelContracts {
+    /** The most hops that the ledger reads to find the outcome of a forgotten transaction. */
+    private static final int OUTCOME_HOPS_MAX = 256;
+
     /** The true contents of a slip. */
     record SlipFacts(ClientId payer, long escrow, List<Spend> spends, long deadlineMicros, boolean isGenuine) {
         ClientId receiver() {
@@ -291,10 +294,7 @@ final class ModelContracts {
         if (isRemembered(joint)) {
             return Outcome.COMMITTED;
         } else if (joint.deadlineMicros() <= forgottenMicros
-                && joint.spends().stream()
-                        .allMatch(spend -> coins.hopAfter(spend)
-                                .filter(hop -> hop.receiver().equals(spend.receiver()))
-                                .isPresent())
+                && mayHavePaid(joint)
                 && joint.deliveries().stream()
                         .allMatch(each -> each.receipt().isEmpty()
                                 ? isLate
@@ -309,6 +309,25 @@ final class ModelContracts {
                                 .anyMatch(each -> hasMoved(each).orElse(false))
                 ? Outcome.ABORTED
                 : Outcome.PENDING;
+    }
+
+    /** Whether each coin has left its signed hop, and has gone to its receiver as far as the ledger looks back. */
+    private boolean mayHavePaid(JointFacts joint) {
+        int hopsLeft = OUTCOME_HOPS_MAX;
+        for (Spend spend : joint.spends()) {
+            Optional<ModelCoins.Movement> next = coins.hopAfter(spend);
+            if (next.isEmpty()) {
+                return false;
+            }
+            int hops = coins.piece(spend.coin().serial()).newest().position() - spend.hop();
+            if (hops <= hopsLeft) {
+                hopsLeft -= hops;
+                if (!next.get().receiver().equals(spend.receiver())) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private Optional<Boolean> hasMoved(Delivery delivery) {
