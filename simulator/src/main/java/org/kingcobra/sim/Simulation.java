@@ -62,12 +62,12 @@ public final class Simulation {
      */
     public static Scenario generate(long seed, int replicas, String workloadName) {
         return StandaloneWorkload.named(workloadName)
-                .map(own -> Scenario.builder()
+                .map(own -> own.withFaults(Scenario.builder()
                         .replicas(replicas)
                         .seed(seed)
                         .workload(workloadName)
                         .load(new ClientLoad(1, own.length(), 1, 0))
-                        .build())
+                        .build()))
                 .orElseGet(() -> generate(seed, replicas, Workloads.named(workloadName)));
     }
 

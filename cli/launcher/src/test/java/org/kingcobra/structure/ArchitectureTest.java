@@ -194,7 +194,7 @@ class ArchitectureTest {
         String foldersOfUsers = "KeyFiles Backups ClientFolder FolderLock GroupOptions GroupConfig ReplicaOptions "
                 + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PublicNote PartyCard Consent Consortium Succession";
         String simulatedParties =
-                "ConsortiumWorkload ConsortiumRun PartyGroup PartyMachine HistoryChecks BackupChecks Recoveries ErasureChecks";
+                "ConsortiumWorkload ConsortiumRun GroupDriver ScriptedGroup SimHistory HistoryChecks BackupChecks Recoveries ErasureChecks";
         DescribedPredicate<JavaClass> pure =
                 PURE.and(not(called(String.join(" ", REAL_FILES, foldersOfUsers, simulatedParties))));
         forbid(pure, resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net.."));

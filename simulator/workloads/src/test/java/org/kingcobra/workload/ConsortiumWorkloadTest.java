@@ -1,6 +1,7 @@
 package org.kingcobra.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -9,6 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.workload.consortium.ConsortiumWorkload;
@@ -29,13 +35,21 @@ class ConsortiumWorkloadTest {
                 CoreStatus.NOT_A_READER,
                 CoreStatus.KEY_TOO_LONG,
                 CoreStatus.CLIENT_NOT_PERMITTED);
-        for (long seed = 0; seed < 3 || (seed < 20 && !missing.isEmpty()); seed++) {
+        Set<FaultKind> notInjected = EnumSet.of(FaultKind.BYZANTINE, FaultKind.DISK, FaultKind.LINKS);
+for (long seed = 0; seed < 3 || (seed < 20 && !missing.isEmpty()); seed++) {
             SimReport report = Simulation.run(scenarioOf(seed));
             assertEquals(List.of(), report.violations(), report.scenario()::toString);
-            missing.removeIf(status -> report.marks().refusals().contains(status.name()));
+            notInjected.removeAll(report.faults().keySet());
+missing.removeIf(status -> report.marks().refusals().contains(status.name()));
         }
         assertEquals(Set.of(), missing);
-    }
+assertEquals(Set.of(), notInjected);}
+
+@Test
+void aFaultThatItCannotInjectIsRejected() {
+Scenario twins = scenarioOf(0).with(FaultPlan.of(new Fault.Twins(0, TimeSpan.ever())));
+
+assertThrows(IllegalArgumentException.class, () -> Simulation.run(twins));}
 
     /** The backup of this schedule has more tile files than all replicas serve in one second. */
     @Test
@@ -46,11 +60,12 @@ class ConsortiumWorkloadTest {
 
     @Test
     @Tag("full")
-    void aShortRunReplaysExactlyAlthoughItUsesRealFiles() {
-        Scenario scenario = scenarioOf(100).with(scenarioOf(100).load().withOperations(1));
+    void aShortRunWithAnEquivocatorReplaysExactlyAlthoughItUsesRealFiles() {
+        Scenario scenario = scenarioOf(100).with(scenarioOf(100).load().withOperations(1)).with(FaultPlan.parse("byz,0,0-ever,EQUIVOCATOR"));
         SimReport first = Simulation.run(scenario);
 
         assertEquals(List.of(), first.violations(), scenario::toString);
+assertEquals(Set.of(Behaviour.EQUIVOCATOR), first.behaviours().keySet());
         assertEquals(
                 first.trace(),
                 Simulation.run(Scenario.parse(scenario.toString())).trace());

@@ -26,7 +26,9 @@ final class ReplayString {
 
     private static Scenario scenario(String text) throws UsageException {
         try {
-            return Scenario.parse(text);
+            Scenario scenario = Scenario.parse(text);
+StandaloneWorkload.named(scenario.workload()).ifPresent(own -> own.checkPlan(scenario));
+return scenario;
         } catch (IllegalArgumentException e) {
             throw new UsageException(
                     SafeText.of(text) + " is not a replay string: " + SafeText.line(String.valueOf(e.getMessage())));

@@ -8,7 +8,7 @@ import java.util.function.IntFunction;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The replicas that count against f. A Byzantine replica counts for ever. An amnesiac replica counts until a new
+ * The replicas that count against f. A Byzantine replica counts for ever, unless a script ends its episode. An amnesiac replica counts until a new
  * incarnation is a member.
  */
 final class FaultBudget {
@@ -33,7 +33,9 @@ final class FaultBudget {
         byzantine.set(replicaId);
     }
 
-    void forgets(int replicaId, Digest incarnation) {
+    void clearByzantine() {byzantine.clear();}
+
+void forgets(int replicaId, Digest incarnation) {
         amnesiac.put(replicaId, incarnation);
     }
 

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.sim.check.SimEvent.CrashInjected;
 import org.kingcobra.sim.check.SimEvent.Healed;
@@ -52,7 +53,8 @@ final class FaultInjector {
     private final Set<Integer> refusingWrites = new TreeSet<>();
     private final Occasions occasions = new Occasions();
     private final RuntimeSignals signals;
-    private boolean healed;
+    private IntPredicate isSilent = node -> false;
+private int healings;
 
     FaultInjector(SimGroup group, boolean beyondBudget) {
         this.group = group;
@@ -61,7 +63,12 @@ final class FaultInjector {
         this.signals = new RuntimeSignals(group);
     }
 
-    /** To be called before the group starts. */
+    ByzantineReplicas byzantine() {return byzantine;}
+
+/** Drops the messages of each node while it meets this condition, also after {@link #heal}. */
+void setSilent(IntPredicate condition) {isSilent = condition;}
+
+/** The times of the faults count from now. */
     void schedule(List<Fault> faults) {
         faults.forEach(fault -> fault.match(new Scheduling()));
         group.network().setReachability(this::reaches);
@@ -82,7 +89,8 @@ final class FaultInjector {
 
     /** Ends all faults except Byzantine behaviour, and restarts each crashed replica. */
     void heal() {
-        healed = true;
+        healings++;
+conditions.clear();
         group.publish(new Healed(group.nowMicros()));
         crashPoints.clear();
         partitions.clear();
@@ -126,10 +134,13 @@ final class FaultInjector {
                 return false;
             }
         }
-        return true;
-    }
+        return !isSilent.test(from);}
 
-    private void unclog(Fault.Clog clog) {
+/** Runs an action after a delay, unless {@link #heal} comes first. */
+void unlessHealed(long delayMicros, Runnable action) {int before = healings;
+group.after(delayMicros, () -> {if (healings == before) {action.run();}});}
+
+private void unclog(Fault.Clog clog) {
         group.network().unclog(clog.from(), clog.to());
         signals.open(clog.to(), clog.from());
     }
@@ -144,8 +155,7 @@ final class FaultInjector {
 
     /** @param begin starts the fault, and returns whether it has had an effect */
     private void at(Fault fault, BooleanSupplier begin) {
-        group.after(fault.during().fromMicros(), () -> {
-            if (!healed && begin.getAsBoolean()) {
+        unlessHealed(fault.during().fromMicros(), () -> { if ( begin.getAsBoolean()) {
                 count(fault.kind());
             }
         });
@@ -157,11 +167,7 @@ final class FaultInjector {
             return true;
         });
         if (fault.during().untilMicros() < TimeSpan.EVER_MICROS) {
-            group.after(fault.during().untilMicros(), () -> {
-                if (!healed) {
-                    end.run();
-                }
-            });
+            unlessHealed(fault.during().untilMicros(), end);
         }
     }
 
@@ -383,9 +389,7 @@ final class FaultInjector {
                 at(fault, () -> true);
                 byzantine.misbehave(
                         fault.replicaId(),
-                        fault.behaviour(),
-                        fault.during().fromMicros(),
-                        fault.during().untilMicros());
+                        fault.behaviour(), group.nowMicros() + fault.during().fromMicros(), group.nowMicros() + fault.during().untilMicros());
             }
             return true;
         }

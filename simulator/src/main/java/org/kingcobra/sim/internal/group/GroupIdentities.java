@@ -4,6 +4,7 @@ import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
@@ -100,7 +103,19 @@ final class GroupIdentities {
         rules = rules(shape, entries, own.map(this::keysPerParty).orElse(0));
     }
 
-    /** The table of clients is small, so that it fills. But each party's share of it must hold that party's keys. */
+    /** Each replica has a placeholder until its key is {@linkplain #install installed}. */
+GroupIdentities(ScriptedGroup.Setup setup, SimGroup.Shape shape) {
+GroupConfig config = setup.config();
+keys = setup.keys();
+replicas.addAll(Collections.nCopies(shape.replicas(), keys.identity("vacant")));
+authority = List.of();
+genesis = config.genesis();
+membership = Membership.first(config.chain(), keys).inHistory(config.historyId().orElseThrow());
+envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), keys, config.rules().envelopeBytesMax()));
+rules = GroupRecord.executionLimits(config.rules());
+}
+
+/** The table of clients is small, so that it fills. But each party's share of it must hold that party's keys. */
     private static ExecutionLimits rules(SimGroup.Shape shape, int entries, int keysPerParty) {
         ExecutionLimits rules = new ExecutionLimits(
                 shape.settings().window(),
@@ -147,7 +162,9 @@ final class GroupIdentities {
         return membership.group();
     }
 
-    Identity authority() {
+    Digest historyId() {return membership.historyId();}
+
+Identity authority() {
         return authority.get(0);
     }
 

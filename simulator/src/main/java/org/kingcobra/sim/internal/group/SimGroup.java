@@ -61,6 +61,7 @@ final class SimGroup {
     private final SimConnections connections;
     private final long seed;
     private final Shape shape;
+private final Optional<ScriptedGroup.Setup> setup;
     private final Session session;
     private final GroupIdentities identities;
     private final SimMachines machines;
@@ -82,9 +83,14 @@ final class SimGroup {
     private final RunLog log = new RunLog(queue::nowMicros);
 
     SimGroup(long seed, Shape shape) {
+this(seed, shape, Optional.empty());}
+
+/** @param setup without one, the keys and the genesis are generated from the seed */
+SimGroup(long seed, Shape shape, Optional<ScriptedGroup.Setup> setup) {
+this.setup = setup;
         this.seed = seed;
         this.shape = shape;
-        identities = new GroupIdentities(seed, shape);
+        identities = setup.map(given -> new GroupIdentities(given, shape)).orElseGet(() -> new GroupIdentities(seed, shape));
         machines = new SimMachines(this);
         rogueCommands = new RogueCommands(this);
         log.observe(rogueCommands);
@@ -280,7 +286,9 @@ final class SimGroup {
         return replicaRandoms.get(replicaId).nextLong();
     }
 
-    Deployment deployment() {
+    Optional<ScriptedGroup.Setup> setup() {return setup;}
+
+Deployment deployment() {
         return shape.deployment();
     }
 
@@ -296,6 +304,9 @@ final class SimGroup {
     void setFaulty(int replicaId) {
         faulty.setByzantine(replicaId);
     }
+
+/** No replica is Byzantine any longer. */
+void clearByzantine() {faulty.clearByzantine();}
 
     /** The replica counts against f until a new incarnation is a durable member. */
     void setAmnesiac(int replicaId) {
@@ -471,8 +482,7 @@ final class SimGroup {
     }
 
     BatchExecutor newExecutor(List<Mount> mounts) {
-        return isUpgraded()
-                ? BatchExecutor.upgradable(
+        BatchExecutor executor = isUpgraded() ? BatchExecutor.upgradable(
                         identities.genesis(),
                         identities.envelopes().decided(),
                         mounts,
@@ -484,9 +494,10 @@ final class SimGroup {
                         mounts,
                         identities.rules(),
                         identities.keys());
-    }
+setup.ifPresent(given -> executor.inHistory(identities.historyId()).holding(given.storableMebibytes(), limits -> {}));
+return executor;}
 
-    boolean isReplica(int node) {
+boolean isReplica(int node) {
         return node < shape.replicas();
     }
 

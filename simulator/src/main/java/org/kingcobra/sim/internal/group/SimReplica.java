@@ -43,8 +43,11 @@ import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.internal.replica.ReplicaIo;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
@@ -92,6 +95,10 @@ final class SimReplica {
     private final SimDisk disk;
     private final ReplicaFormat format;
     private Outbox outbox;
+/** The configurations in its {@code group.yaml}. */
+private ConfigurationChain firstChain;
+
+private Optional<SimHistory> history = Optional.empty();
     private Optional<ReplicaNode> node = Optional.empty();
 
     private final ClockReporter clockReporter;
@@ -114,6 +121,7 @@ final class SimReplica {
     /** @param disk where its log is */
     SimReplica(SimGroup group, int replicaId, SimDisk disk) {
         this.disk = disk;
+this.firstChain = ConfigurationChain.of(group.identities().genesis());
         this.format = new ReplicaFormat(group, replicaId);
         this.outbox = format::send;
         this.group = group;
@@ -127,25 +135,30 @@ final class SimReplica {
         this.validation = new BatchValidation(group.identities().envelopes(), () -> node().executor());
     }
 
-    /** The configuration for a start, which knows only the genesis. */
+    /** From its next start, the replica knows these configurations and keeps a history. */
+void install(ConfigurationChain chain, SimHistory archive) {firstChain = chain; history = Optional.of(archive);}
+
+/** The shipped tools expect the chunks of production in the files of a group with a {@code group.yaml}. */
+private TransferSettings transfer() {if (group.setup().isPresent()) {return TransferSettings.DEFAULT;}
+return group.deployment().geography().isNone() ? TRANSFER : DISTANT_TRANSFER;}
+
     private ReplicaConfig config() {
         Replica replica = new Replica(
                 Membership.first(
-                        ConfigurationChain.of(group.identities().genesis()),
-                        costs.metered(group.identities().keys())),
+                        firstChain, costs.metered(group.identities().keys())).inHistory(group.identities().historyId()),
                 replicaId,
                 costs.metered(group.identities().replica(replicaId)));
         List<Mount> mounts = group.mounts(replicaId);
         return new ReplicaConfig(
                 replica,
                 group.settings(),
-                group.deployment().geography().isNone() ? TRANSFER : DISTANT_TRANSFER,
+                transfer(),
                 () -> group.newExecutor(mounts),
                 executor -> new ObservedValidation(
                         new BatchValidation(group.identities().envelopes(), executor)));
     }
 
-    private ReplicaNode node() {
+    ReplicaNode node() {
         return node.orElseThrow();
     }
 
@@ -163,6 +176,7 @@ final class SimReplica {
 
     /** Ends the process. The replica receives and sends nothing until it starts again. */
     void crash() {
+history.ifPresent(SimHistory::close);
         node = Optional.empty();
         runs++;
         syncsInInbox = 0;
@@ -203,6 +217,7 @@ final class SimReplica {
             wakeAtMicros = Long.MAX_VALUE;
             group.publish(new Started(group.nowMicros(), replicaId, start.get().incarnation()));
             node = Optional.of(new ReplicaNode(config, new Io(), start.get()));
+history.ifPresent(archive -> archive.open(node()));
             isTickDue = false;
             highestAccepted = 0;
             replies.restart();
@@ -222,8 +237,7 @@ final class SimReplica {
     ByteString logOwner() {
         return new LogOwner(
                         group.identities().groupId(),
-                        replicaId,
-                        group.identities().groupId())
+                        replicaId, group.identities().historyId())
                 .encode();
     }
 
@@ -415,7 +429,13 @@ final class SimReplica {
         }
     }
 
-    Optional<ConfigurationChain> configurations() {
+    /** Answers the authority at once, because a backup blocks while it asks. */
+BackupResponse.Builder answerBackup(BackupRequest request) {
+BackupResponse.Builder response = node().answerBackup(-1, request, clock.nowMicros());
+wakeLater(); // Otherwise the idle time counts as a pause, and renews no quota.
+return response;}
+
+Optional<ConfigurationChain> configurations() {
         return node.map(ReplicaNode::configurations);
     }
 
@@ -537,6 +557,17 @@ final class SimReplica {
         }
 
         @Override
+public void chained(Message.Decided decided, Digest previousHead, Execution execution) {
+if (isAlive()) {history.ifPresent(archive -> archive.append(decided, previousHead, execution));}}
+
+@Override
+public void certified(Snapshot snapshot) {
+if (isAlive()) {history.ifPresent(archive -> archive.certify(snapshot, node().configurations()));}}
+
+@Override
+public boolean writeHistory() {return history.isEmpty() || (isAlive() && history.get().upkeep().writer().write());}
+
+@Override
         public void lacksBatch(long sequence) {
             order().filter(order -> isAlive() && !group.isByzantine(replicaId))
                     .flatMap(order -> catchUp.objection(

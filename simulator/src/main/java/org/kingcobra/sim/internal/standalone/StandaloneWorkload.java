@@ -65,6 +65,16 @@ public interface StandaloneWorkload {
     /** The plural noun for the things that {@link SimReport#events} counts. */
     String unit();
 
-    /** Runs a scenario to its end, or to its first violation. */
+    /** Adds the generated faults to a scenario, if the workload takes a fault plan. */
+default Scenario withFaults(Scenario scenario) {return scenario;}
+
+/**
+ * Checks the single faults of a workload that takes a fault plan.
+ *
+ * @throws IllegalArgumentException if a run would leave one out
+ */
+default void checkPlan(Scenario scenario) {}
+
+/** Runs a scenario to its end, or to its first violation. */
     SimReport run(Scenario scenario);
 }

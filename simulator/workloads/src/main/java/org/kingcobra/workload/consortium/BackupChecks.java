@@ -31,10 +31,12 @@ import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
@@ -49,14 +51,17 @@ final class BackupChecks {
     /** {@link Hotfix#OF_ANSWERS} changes the answer to this query. */
     private static final RequestedOperation STAMPS = RequestDraws.named(new ListStamps());
 
-    private final PartyGroup group;
+    private final GroupDriver group;
     private final RandomStream random;
     private final List<Mount> mounts;
+/** No copy may know less. A standby can replace a Byzantine voter while a backup is taken. */
+private final long firstConfiguration;
 
-    BackupChecks(PartyGroup group) {
+    BackupChecks(GroupDriver group) {
         this.group = group;
         this.mounts = group.oracle.release(Factoring.NEWEST);
         this.random = group.random;
+this.firstConfiguration = group.configuration().number();
     }
 
     /** The replicas as donors. The hostile one seems the fastest, so a backup asks it often. */
@@ -70,10 +75,10 @@ final class BackupChecks {
 
         @Override
         public CompletableFuture<BackupResponse> ask(int replica, BackupRequest.Builder request) {
-            if (unreachable.contains(replica) || group.machine(replica).isEmpty()) {
+            if (unreachable.contains(replica) || group.machine(replica).filter(ScriptedReplica::isRunning).isEmpty()) {
                 return CompletableFuture.failedFuture(new IOException("no link"));
             }
-            PartyMachine donor = group.machine(replica).orElseThrow();
+            ScriptedReplica donor = group.machine(replica).orElseThrow();
             BackupResponse.Builder response = donor.answerBackup(request.build());
             if (group.forger.runs(donor)) {
                 return group.forger.backupResponse(request.build(), response);
@@ -102,18 +107,15 @@ final class BackupChecks {
     /** Takes a backup with the {@code group.yaml} of the first day, and checks it and some altered copies. */
     Path takeBackup(Identity operator) throws IOException, InterruptedException, MalformedStateException {
         Path file = group.newPath();
-        group.call(operator, STAMPS);
         boolean isQuiet = random.below(2) == 0;
+if (!isQuiet) {group.beginFaults();}
+group.call(operator, STAMPS);
         if (isQuiet) {
             group.awaitRest();
         }
         long answered = group.oracle.reference().sequence();
-        Backups.Backup backup = new BackupTaker(
-                        GroupRecord.of(group.founding()),
-                        Optional.of(group.historyId()).filter(unused -> random.below(2) == 0),
-                        new SimDonors(Set.of()),
-                        Long.MAX_VALUE)
-                .take(file, Duration.ofMinutes(20));
+        Backups.Backup backup = take(file);
+group.awaitRest();
         Breach.unless(
                 backup.sequence() >= answered && backup.bytes() == Files.size(file),
                 TRUE_RECORDS,
@@ -141,7 +143,16 @@ final class BackupChecks {
         return file;
     }
 
-    private void requireNoBackup(Path file, Set<Integer> unreachable, String when)
+    private Backups.Backup take(Path file) throws IOException, InterruptedException {
+return new BackupTaker(GroupRecord.of(group.founding()), Optional.of(group.historyId()).filter(unused -> random.below(2) == 0), new SimDonors(Set.of()), Long.MAX_VALUE).take(file, Duration.ofMinutes(20));}
+
+/** A backup of the newest checkpoint, from which a hostile party has removed all batches. */
+Path takeCutBackup() throws IOException, InterruptedException {
+Path file = group.newPath();
+take(file);
+return Files.write(file, Forger.cutBackup(ByteString.copyFrom(Files.readAllBytes(file))).toByteArray());}
+
+private void requireNoBackup(Path file, Set<Integer> unreachable, String when)
             throws IOException, InterruptedException {
         Set<Path> before = Set.copyOf(MoreFiles.listFiles(group.founding().keyFolder()));
         try {
@@ -199,14 +210,12 @@ final class BackupChecks {
                         List.of(source), Optional.of(GroupRecord.of(group.founding())), Optional.of(group.historyId()));
 
         StoredGroup.Restored restored = stored.restore(mounts);
+Configuration newest = stored.group().chain().newest();
         Breach.unless(
                 StoredGroup.isAt(source)
                         && restored.historyId().equals(group.historyId())
                         && stored.group().services().equals(GroupRecord.servicesOf(mounts))
-                        && stored.group()
-                                .chain()
-                                .newest()
-                                .equals(group.config().chain().newest()),
+                        && newest.number() >= firstConfiguration && group.config().chain().numbered(newest.number()).equals(Optional.of(newest)),
                 TRUE_RECORDS,
                 "a copy of the group describes it falsely");
         Breach.unless(
@@ -243,7 +252,7 @@ final class BackupChecks {
         int first = random.below(group.machines.size());
         for (int i = 0; i < 3; i++) {
             group.awaitRest();
-            PartyMachine machine = group.machines.get((first + i) % group.machines.size());
+            ScriptedReplica machine = group.machines.get((first + i) % group.machines.size());
             Path folder = parent.resolve(machine.party);
             copyFolder(machine, folder, /* isDamaged= */ i == 1);
             if (i == 0) {
@@ -256,7 +265,7 @@ final class BackupChecks {
         return parent;
     }
 
-    private void copyFolder(PartyMachine machine, Path folder, boolean isDamaged) throws IOException {
+    private void copyFolder(ScriptedReplica machine, Path folder, boolean isDamaged) throws IOException {
         Map<Path, ByteString> files = new TreeMap<>(
                 Map.of(folder.resolve(GroupRecord.FILE), machine.record().toFile()));
         // A replica that distrusts its files moves them aside, and a recovery must still find them.

@@ -21,13 +21,13 @@ import org.kingcobra.bft.model.Identity;
 
 /** A party proposes changes that each have one flaw. The group must refuse them at once, so that no other party can approve one. */
 final class ChangeChecks {
-    private final PartyGroup group;
+    private final GroupDriver group;
     private final DailyBusiness business;
     private final String party;
     private final String rival;
     private final Map<String, AuthorityCommands.Command> flawed = new LinkedHashMap<>();
 
-    ChangeChecks(PartyGroup group, DailyBusiness business) {
+    ChangeChecks(GroupDriver group, DailyBusiness business) {
         this.group = group;
         this.business = business;
         List<String> parties = new Council(group, business).parties();

@@ -6,7 +6,6 @@ import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 import static org.kingcobra.sim.check.InvariantId.VERSION_SWITCH;
 
 import com.google.common.base.Ascii;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -18,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.ReplicaOptions;
@@ -30,13 +29,14 @@ import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.workload.consortium.FactoringApi.Book;
 import org.kingcobra.workload.consortium.FactoringApi.Compute;
 import org.kingcobra.workload.consortium.FactoringApi.Ending;
@@ -89,6 +89,7 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     final ConsortiumOracle oracle;
+final Adversary adversary;
 
     /** The events so far, for the report. */
     final List<String> story = new ArrayList<>();
@@ -99,28 +100,28 @@ final class ConsortiumRun implements AutoCloseable {
     private final DecisionChecks decisions;
     private final SettingChecks settings;
     private final ErasureChecks erasure;
-    private final List<String> convicted = new ArrayList<>();
+    /** The party of each key that has signed a false answer. */
+private final Map<ClientId, String> convicted = new TreeMap<>();
+
     private final int rounds;
     private final int keysPerParty;
     private Optional<Commerce> commerce = Optional.empty();
-    private PartyGroup group;
+    private GroupDriver group;
     private int release = 1;
 
-    /** @param rounds the most rounds of business between two events */
-    ConsortiumRun(long seed, int parties, int rounds, Path folder, SimReport.Marks marks) {
-        this.rounds = rounds;
+    /** The scenario's operations per client are the most rounds of business between two events. */
+ConsortiumRun(Scenario scenario, int parties, Path folder, SimReport.Marks marks) {
+long seed = scenario.seed();
+rounds = scenario.load().operationsPerClient();
         random = RandomStream.named(seed, "consortium");
         Cards cards = new Cards(random);
         List<String> names = FOUNDERS.subList(0, parties);
-        List<String> hostile = Stream.generate(() -> random.pick(names))
-                .distinct()
-                .limit(new GroupSize(parties).f())
-                .toList();
+        adversary = new Adversary(scenario, names, RandomStream.named(seed, "hostile"));
         boolean hasCommerce = RandomStream.named(seed, CommerceWorkload.NAME).below(4) == 0;
         keysPerParty =
                 BASE_KEYS + (hasCommerce ? Commerce.KEYS_PER_PARTY : 0) + (random.below(12) == 0 ? 2 * Siege.KEYS : 0);
         Map<String, Identity> founders = Maps.toMap(names, cards.keys::identity);
-        GroupConfig config = cards.signAll(founders, PartyGroup.FOUNDED)
+        GroupConfig config = cards.signAll(founders, GroupDriver.FOUNDED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
                 .withHistory(Digest.hasher().add(seed).digest());
         oracle = new ConsortiumOracle(config, hasCommerce, marks);
@@ -129,7 +130,7 @@ final class ConsortiumRun implements AutoCloseable {
         decisions = new DecisionChecks(business);
         settings = new SettingChecks(business);
         erasure = new ErasureChecks(business);
-        group = new PartyGroup(config, hostile, cards, oracle, random);
+        group = new GroupDriver(config, adversary, cards, oracle, random);
     }
 
     /** Pages are small, so that maps split and histories have many files. Each party may permit six keys. */
@@ -146,7 +147,7 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     long nowMicros() {
-        return group.queue.nowMicros();
+        return group.cluster.nowMicros();
     }
 
     void live() throws IOException, InterruptedException, MalformedStateException {
@@ -155,21 +156,14 @@ final class ConsortiumRun implements AutoCloseable {
         left.removeIf(each -> random.below(100) >= each.percent);
 
         while (!left.isEmpty()) {
-            trade();
-            Milestone next = left.remove(random.below(left.size()));
+            tradeUnderFaults(); Milestone next = left.remove(random.below(left.size()));
             tell(Ascii.toLowerCase(next.name()).replace('_', ' '));
             reach(next);
             awaitRest();
         }
-        trade();
-        List<String> recorded = Lists.transform(oracle.reference().faultRecord().convictions(), Conviction::party);
-        Breach.unless(
-                recorded.equals(convicted),
-                NO_FALSE_CONVICTION,
-                "the record convicts %s instead of %s",
-                recorded,
-                convicted);
-        commerce.ifPresent(Commerce::close);
+        do {tradeUnderFaults();} while (!adversary.faults.isPlayed());
+checkConvictions();
+commerce.ifPresent(Commerce::close);
         decisions.check(group);
         settings.check(group);
         erasure.check(group);
@@ -188,12 +182,13 @@ final class ConsortiumRun implements AutoCloseable {
                     .findFirst()
                     .orElseGet(() -> random.pick(group.voters())));
         }
+group.pass(0); // It reports a violation of the last step.
     }
 
     /**
      * A run with nothing but a planned key rotation. Returns whether the hostile parties fell silent before its end.
      */
-    boolean liveOneRotation(int silentFromStep) throws IOException {
+    boolean liveOneRotation(int silentFromStep) {
         found();
         return changes()
                 .rotate(random.pick(business.honestParties(group)), PartyChanges.OldReplica.RUNS, silentFromStep);
@@ -224,7 +219,13 @@ final class ConsortiumRun implements AutoCloseable {
         }
     }
 
-    private HistoryChecks histories() {
+    private void checkConvictions() {
+Map<ClientId, String> missing = new TreeMap<>(convicted);
+for (Conviction each : oracle.reference().faultRecord().convictions()) {
+Breach.unless(missing.remove(each.key(), each.party()) || adversary.explains(each), NO_FALSE_CONVICTION, "the record has %s", each);}
+Breach.unless(missing.isEmpty(), NO_FALSE_CONVICTION, "the record does not convict %s", missing);}
+
+private HistoryChecks histories() {
         return new HistoryChecks(group, recoveries.lostHistories);
     }
 
@@ -232,25 +233,22 @@ final class ConsortiumRun implements AutoCloseable {
         return new PartyChanges(group, business);
     }
 
-    private void shortenHistory(PartyMachine machine)
+    private void shortenHistory(ScriptedReplica machine)
             throws IOException, InterruptedException, MalformedStateException {
         tell("retention");
         HistoryChecks histories = histories();
         histories.awaitComplete();
         long expiring = oracle.reference().sequence();
         boolean isByAge = random.below(2) == 0;
-        machine.options = isByAge
-                ? machine.options.withHistoryMaxAge(Duration.ofSeconds(1))
-                : machine.options.withHistoryMaxBytes(16 << 10);
+        machine.history.setRetention(isByAge ? ReplicaOptions.DEFAULT.withHistoryMaxAge(Duration.ofSeconds(1)) : ReplicaOptions.DEFAULT.withHistoryMaxBytes(16 << 10));
         machine.crash();
-        machine.disk.apply(DiskOutcome.KILLED);
         machine.start();
-        for (int checkpoints = 0; machine.historyFrom <= expiring; checkpoints++) {
+        for (int checkpoints = 0; machine.history.firstBatch() <= expiring; checkpoints++) {
             Breach.unless(
                     checkpoints < RETENTION_CHECKPOINTS_MAX,
                     BOUNDED_RESOURCES,
                     "the retention keeps batch %s",
-                    machine.historyFrom);
+                    machine.history.firstBatch());
             long next = oracle.reference().sequence() + group.founding().rules().checkpointInterval();
             group.await(
                     "a later checkpoint",
@@ -258,7 +256,7 @@ final class ConsortiumRun implements AutoCloseable {
                     () -> group.advanceClocks(100_000));
             histories.awaitComplete();
         }
-        machine.options = ReplicaOptions.DEFAULT;
+        machine.history.setRetention(ReplicaOptions.DEFAULT);
         restart(machine, release);
         histories.auditShortened(
                 machine,
@@ -268,7 +266,7 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     /** A party attacks, and the others expel it. That lowers f, so it is a hostile party unless none is left. */
-    private void besiege(PartyMachine attacker) {
+    private void besiege(ScriptedReplica attacker) {
         tell("siege by " + attacker.party);
         Siege siege = new Siege(group, business, attacker.party);
         siege.run();
@@ -281,22 +279,24 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     private void trade() {
-        for (int round = random.below(rounds + 1); round < rounds; round++) {
-            business.round(group);
-            commerce.ifPresent(Commerce::round);
-        }
-    }
+for (int round = random.below(rounds + 1); round < rounds; round++) {round();}}
+
+private void round() {business.round(group); commerce.ifPresent(Commerce::round);}
+
+/** Each round has its own episode, so that each fault of the plan meets a busy group. */
+private void tradeUnderFaults() {
+for (int left = Math.max(1, random.below(rounds + 1)); left > 0; left--) {group.beginFaults(); round(); group.awaitRest();}}
 
     private void awaitRest() throws IOException, InterruptedException {
         group.awaitRest();
-        for (PartyMachine machine : group.machines) {
-            machine.keepHistory();
+        for (ScriptedReplica machine : group.machines) {
+            machine.history.turn();
         }
     }
 
-    private void found() throws IOException {
+    private void found() {
         tell("founding by " + business.partyKeys.keySet() + ", with the hostile parties " + group.forger.parties);
-        for (PartyMachine machine : group.addMachines(group.founding().chain())) {
+        for (ScriptedReplica machine : group.addMachines(group.founding().chain())) {
             FirstBoot.init(machine.disk);
             machine.disk.settle();
             machine.start();
@@ -335,12 +335,12 @@ final class ConsortiumRun implements AutoCloseable {
                 restart(group.machines.get(0), release);
             }
         }
-        for (PartyMachine standby : group.machines) {
+        for (ScriptedReplica standby : List.copyOf(group.machines)) {
             if (next > release && !group.voters().contains(standby)) {
                 restart(standby, next);
             }
         }
-        List<PartyMachine> left = new ArrayList<>(group.voters());
+        List<ScriptedReplica> left = new ArrayList<>(group.voters());
         while (next > release && !left.isEmpty()) {
             Breach.unless(
                     oracle.version() == release,
@@ -369,36 +369,34 @@ final class ConsortiumRun implements AutoCloseable {
     /** One history folder or all take no writes for a while. Their replicas must pause, and lose no batch even if they are killed. */
     private void unmountHistory() throws IOException, InterruptedException {
         histories().awaitComplete();
-        List<PartyMachine> affected = random.below(2) == 0 ? group.machines : List.of(random.pick(group.machines));
+        List<ScriptedReplica> affected = random.below(2) == 0 ? group.machines : List.of(random.pick(group.machines));
         Path away = Files.createDirectory(group.newPath());
-        for (PartyMachine machine : affected) {
-            Files.move(machine.historyFolder, away.resolve("of-" + machine.replicaId));
+        for (ScriptedReplica machine : affected) {
+            Files.move(machine.history.folder(), away.resolve("of-" + machine.replicaId));
         }
         group.call(business.operator(group), RequestDraws.named(new ListStamps()));
         group.pass(TimeUnit.SECONDS.toMicros(1));
         Breach.unless(
-                affected.stream().anyMatch(PartyMachine::isPaused),
+                affected.stream().anyMatch(ScriptedReplica::isPaused),
                 TRUE_RECORDS,
                 "replicas go on without their history");
         if (affected.size() == 1) {
             trade();
         }
         boolean areKilled = random.below(2) == 0;
-        for (PartyMachine machine : affected) {
-            Files.move(away.resolve("of-" + machine.replicaId), machine.historyFolder);
+        for (ScriptedReplica machine : affected) {
+            Files.move(away.resolve("of-" + machine.replicaId), machine.history.folder());
             if (areKilled) {
                 machine.crash();
-                machine.disk.apply(DiskOutcome.KILLED);
                 machine.start();
             }
         }
         histories().awaitComplete();
     }
 
-    private void restart(PartyMachine machine, int installed) throws IOException {
+    private void restart(ScriptedReplica machine, int installed) {
         machine.crash();
-        machine.disk.apply(DiskOutcome.KILLED);
-        machine.install(installed);
+        machine.install(oracle.release(installed));
         machine.start();
         group.awaitRest();
         business.round(group);
@@ -408,32 +406,24 @@ final class ConsortiumRun implements AutoCloseable {
     private void outage(DiskOutcome found) throws IOException, InterruptedException {
         HistoryChecks histories = histories();
         histories.awaitComplete();
-        PartyMachine machine = random.pick(group.machines);
-        group.queue.after(random.below(5_000), machine::crash);
+        ScriptedReplica machine = random.pick(group.machines);
+        group.cluster.after(random.below(5_000), machine::crash);
         business.round(group);
         trade();
-        machine.disk.apply(found);
         if (found == DiskOutcome.LOST_DIRECTORY && random.below(2) == 0) {
-            MoreFiles.deleteRecursively(machine.historyFolder, RecursiveDeleteOption.ALLOW_INSECURE);
+            MoreFiles.deleteRecursively(machine.history.folder(), RecursiveDeleteOption.ALLOW_INSECURE);
         } else {
-            histories.damage(machine.historyFolder);
+            histories.damage(machine.history.folder());
         }
-        machine.start();
-        awaitRejoin(machine);
-    }
-
-    /** A replica may rejoin only once in some batches, so the clocks keep the group busy. */
-    private void awaitRejoin(PartyMachine machine) {
-        group.await("a replica to rejoin", machine::hasJoined, () -> group.advanceClocks(1));
+        machine.start(found); group.awaitRejoin(machine::hasJoined);
     }
 
     private void partition() {
         for (int splits = 1 + random.below(3); splits > 0; splits--) {
-            group.queue.after(random.below(5_000), group.links::partition);
+            group.partition();
             business.round(group);
             trade();
         }
-        group.links.endFaults();
     }
 
     private void rotateKeys() throws IOException, InterruptedException, MalformedStateException {
@@ -451,7 +441,7 @@ final class ConsortiumRun implements AutoCloseable {
         int step = random.below(CHANGE_BATCHES);
         tell(party + " rotates, with the old replica " + fate + ", and silence from step " + step);
         if (random.below(4) == 0) {
-            group.links.partition();
+            group.partition();
         }
         changes().rotate(party, fate, step);
         if (earlier.isPresent()) {
@@ -460,18 +450,16 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     /** Each hostile party's voter is convicted, while that party or a rival has a standby. */
-    private void convict() throws IOException {
+    private void convict() {
         List<String> hostile = group.forger.parties.stream()
                 .filter(party -> business.partyKeys.containsKey(party))
                 .toList();
         for (String party : hostile) {
             changes().addStandby(random.below(2) == 0 ? party : random.pick(business.honestParties(group)));
-            changes().convict(party);
-            convicted.add(party);
+            convicted.put(group.voterOf(party).key.id(), party); changes().convict(party);
         }
     }
 
-    /** A newcomer joins, so that f stays. Then a hostile party must leave, and its storage is freed. */
     /** After the expulsion of the only hostile party, any party plays its part. */
     private void offerSwappedCard() {
         String rival = random.pick(business.honestParties(group));
@@ -485,8 +473,9 @@ final class ConsortiumRun implements AutoCloseable {
                         rival);
     }
 
-    private void expel() throws IOException, InterruptedException, MalformedStateException {
-        PartyMachine old = group.voterOf(random.pick(group.forger.parties));
+    /** A newcomer joins, so that f stays. Then a hostile party must leave, and its storage is freed. */
+private void expel() throws IOException, InterruptedException, MalformedStateException {
+        ScriptedReplica old = group.voterOf(random.pick(group.forger.parties));
         SweepChecks sweep = new SweepChecks(business, old.party);
         sweep.store(group);
         changes().admit(NEWCOMER, random.below(CHANGE_BATCHES));
@@ -524,7 +513,7 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     private void recover() throws IOException, InterruptedException, MalformedStateException {
-        PartyGroup lost = group;
+        GroupDriver lost = group;
         GroupConfig.Rules rules = random.below(3) == 0 ? lost.founding().rules() : drawRules();
         group = recoveries.recover(lost, rules, this::trade);
         settings.checkSuccessor(lost, rules, group);

@@ -1,5 +1,6 @@
 package org.kingcobra.workload.consortium;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
@@ -13,12 +14,13 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.standalone.ScenarioOption;
+import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.internal.group.FaultEpisodes;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
@@ -52,8 +54,20 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
         return "answers";
     }
 
-    @Override
+    private static int parties(Scenario scenario) {return scenario.replicas() >= 7 || RandomStream.named(scenario.seed(), "parties").below(6) == 0 ? 7 : 4;}
+
+@Override
+public Scenario withFaults(Scenario scenario) {return Adversary.withFaults(scenario, parties(scenario));}
+
+@Override
+public void checkPlan(Scenario scenario) {
+checkArgument(!scenario.beyondBudget(), "the workload consortium cannot have more than f faulty replicas: write 'within'");
+for (Fault fault : scenario.plan().faults()) {
+checkArgument(FaultEpisodes.supports(fault), "the workload consortium cannot inject %s: remove that fault, or choose another workload", fault);}}
+
+@Override
     public SimReport run(Scenario scenario) {
+checkPlan(scenario);
         try {
             Path folder = newFolder();
             try {
@@ -80,12 +94,8 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
 
     private static SimReport runIn(Path folder, Scenario scenario) throws InterruptedException {
         SimReport.Marks marks = new SimReport.Marks();
-        int parties = scenario.replicas() >= 7
-                        || RandomStream.named(scenario.seed(), "parties").below(6) == 0
-                ? 7
-                : 4;
         try (ConsortiumRun consortium =
-                new ConsortiumRun(scenario.seed(), parties, scenario.load().operationsPerClient(), folder, marks)) {
+                new ConsortiumRun(scenario, parties(scenario), folder, marks)) {
             List<Violation> violations = firstBreach(consortium).stream()
                     .map(breach -> new Violation(
                             breach.invariant,
@@ -100,8 +110,7 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
                     violations,
                     consortium.oracle.reference().chainHead(),
                     marks,
-                    new TreeMap<>(),
-                    new TreeMap<>(),
+                    consortium.adversary.faults.counts(), consortium.adversary.faults.behaviours(),
                     consortium.nowMicros(),
                     consortium.oracle.answers());
         }

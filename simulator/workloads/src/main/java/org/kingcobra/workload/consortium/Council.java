@@ -1,27 +1,37 @@
 package org.kingcobra.workload.consortium;
 
 import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
 
 import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Governance;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /** The parties make a decision: one proposes, and the others approve that proposal in turn. A silent party approves nothing. */
-record Council(PartyGroup group, DailyBusiness business) {
+record Council(GroupDriver group, DailyBusiness business) {
     /** The shipped facade, with the key of an honest party. */
     GroupAuthority authority() {
         return authorityOf(business.honestParties(group).get(0));
     }
 
     GroupAuthority authorityOf(String party) {
-        return new GroupAuthority(new PartyClient(group, business.keyOf(party)));
+        return new GroupAuthority(new BlockingClient(group, business.keyOf(party)));
     }
 
     /** The parties in a random order. */
@@ -82,7 +92,7 @@ record Council(PartyGroup group, DailyBusiness business) {
     Reply tryToDecide(AuthorityCommands.Command command, List<String> approvers) {
         Reply reply = Reply.refused(CoreStatus.PROPOSAL_REFUSED);
         AuthorityCommands.Command approval = command;
-        for (String party : Iterables.filter(approvers, each -> !group.links.isSilent(each))) {
+        for (String party : Iterables.filter(approvers, each -> !group.isSilent(each))) {
             reply = send(party, approval);
             if (!reply.is(CoreStatus.APPROVAL_RECORDED)) {
                 break;
@@ -96,4 +106,56 @@ record Council(PartyGroup group, DailyBusiness business) {
     static long proposalOf(Reply recorded) {
         return recorded.proposal().orElseThrow(() -> new Breach(CORE_RULES, "an early approval gets " + recorded));
     }
+
+/** Lets shipped code such as {@code GroupAuthority} call the simulated group. It orders each request, and waits in virtual time. */
+private record BlockingClient(GroupDriver group, Identity key) implements Client {
+    @Override
+    public ClientId id() {
+        return key.id();
+    }
+
+    @Override
+    public Digest groupId() {
+        return group.id();
+    }
+
+    @Override
+    public Reply execute(int service, ByteString payload) {
+        Reply reply = group.call(key, new RequestedOperation(service, payload));
+        // The caller would poll in real time, although each milestone has awaited the end of its change.
+        Breach.unless(!reply.is(CoreStatus.RECONFIGURATION_UNDER_WAY), LIVENESS, "an earlier change never ends");
+        return reply;
+    }
+
+    @Override
+    public CompletableFuture<Reply> submit(int service, ByteString payload) {
+        return CompletableFuture.completedFuture(execute(service, payload));
+    }
+
+    @Override
+    public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+        return submit(service, query);
+    }
+
+    @Override
+    public CompletableFuture<Reply> retry(OperationId operation) {
+        throw new UnsupportedOperationException("each call has an outcome");
+    }
+
+    @Override
+    public Client.Subscription subscribe(String topic, Consumer<Client.TopicEvent> listener) {
+        throw new UnsupportedOperationException("the oracle checks the events");
+    }
+
+    @Override
+    public List<ReplicaFault> faults() {
+        return List.of();
+    }
+
+    @Override
+    public void close() {
+        // It holds nothing.
+    }
+}
+
 }

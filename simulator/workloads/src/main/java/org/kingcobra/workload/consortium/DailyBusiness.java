@@ -25,6 +25,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -64,18 +65,18 @@ final class DailyBusiness {
         return requireNonNull(partyKeys.get(party));
     }
 
-    List<String> honestParties(PartyGroup group) {
+    List<String> honestParties(GroupDriver group) {
         return partyKeys.keySet().stream()
-                .filter(party -> !group.forger.parties.contains(party) && !group.links.isSilent(party))
+                .filter(party -> !group.forger.parties.contains(party) && !group.isSilent(party))
                 .toList();
     }
 
     /** The key of the first honest party. */
-    Identity operator(PartyGroup group) {
+    Identity operator(GroupDriver group) {
         return keyOf(honestParties(group).get(0));
     }
 
-    void permitClients(PartyGroup group, Identity party) {
+    void permitClients(GroupDriver group, Identity party) {
         group.order(List.of(group.sign(
                 party,
                 Stream.generate(() -> permit(group, party, newKey(group)))
@@ -83,7 +84,7 @@ final class DailyBusiness {
                         .toList())));
     }
 
-    Identity newKey(PartyGroup group) {
+    Identity newKey(GroupDriver group) {
         Identity key = group.keys.identity("client");
         everybody.add(key);
         return key;
@@ -96,7 +97,7 @@ final class DailyBusiness {
     }
 
     /** A party's permit, which the client has signed or not. */
-    RequestedOperation permit(PartyGroup group, Identity party, Identity client) {
+    RequestedOperation permit(GroupDriver group, Identity party, Identity client) {
         return ofAuthority(AuthorityCommands.permit(
                 client.id(),
                 random.below(2) == 0
@@ -120,7 +121,7 @@ final class DailyBusiness {
     }
 
     /** Several keys send at once, then some read at single replicas, and perhaps time passes. */
-    void round(PartyGroup group) {
+    void round(GroupDriver group) {
         Map<Identity, List<RequestedOperation>> sent = new LinkedHashMap<>();
         for (int senders = 1 + random.below(4); senders > 0; senders--) {
             Identity key = anybody();
@@ -151,7 +152,7 @@ final class DailyBusiness {
         }
     }
 
-    private RequestedOperation request(PartyGroup group, Identity key) {
+    private RequestedOperation request(GroupDriver group, Identity key) {
         RequestedOperation query = draws.query(partyOf(key));
         return switch (random.below(24)) {
             case 0 -> govern(group, key);
@@ -162,7 +163,7 @@ final class DailyBusiness {
     }
 
     /** Honest parties approve decrees and bans. The hostile one also uses up its keys, and proposes a veto for each party. */
-    private RequestedOperation govern(PartyGroup group, Identity key) {
+    private RequestedOperation govern(GroupDriver group, Identity key) {
         boolean isHostile = group.forger.parties.contains(partyOf(key));
         List<Proposal> open = oracle.parties.open(oracle.reference().agreedTimeMicros()).stream()
                 .filter(DailyBusiness::isRoutine)
@@ -216,9 +217,9 @@ final class DailyBusiness {
     }
 
     /** A reader chooses its replica, so a read must leave no trace there. */
-    private void read(PartyGroup group) {
-        List<PartyMachine> current =
-                group.machines.stream().filter(PartyMachine::isCurrent).toList();
+    private void read(GroupDriver group) {
+        List<ScriptedReplica> current =
+                group.machines.stream().filter(machine -> machine.isAt(oracle.reference().sequence())).toList();
         for (int i = 0; i < READS && !current.isEmpty(); i++) {
             BatchExecutor state = random.pick(current).state();
             Identity reader = anybody();
@@ -237,7 +238,7 @@ final class DailyBusiness {
         }
     }
 
-    void relay(PartyGroup group) {
+    void relay(GroupDriver group) {
         Identity signer = random.below(8) == 0 ? random.pick(group.machines).key : anybody();
         RelayChecks.relay(group, signer, draws.command(partyOf(signer)));
     }

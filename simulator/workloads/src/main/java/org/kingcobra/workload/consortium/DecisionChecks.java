@@ -33,7 +33,7 @@ final class DecisionChecks {
     }
 
     /** The parties name two payments, each by its number or by an id. Equal commands that name nothing are no agreement. */
-    void pay(PartyGroup group) {
+    void pay(GroupDriver group) {
         Council council = new Council(group, business);
         for (int payments = 2; payments > 0; payments--) {
             AuthorityCommands.Command command = group.random.below(2) == 0 ? nextById() : PAY;
@@ -57,7 +57,7 @@ final class DecisionChecks {
     }
 
     /** A payment gets all approvals but the last. Another command tries to occupy its id. */
-    void open(PartyGroup group) {
+    void open(GroupDriver group) {
         Council council = new Council(group, business);
         List<String> parties = council.parties();
         council.send(
@@ -70,11 +70,11 @@ final class DecisionChecks {
     }
 
     /** All honest parties approve the open payment again, because a recovery may have dropped its approvals. */
-    void close(PartyGroup group) {
+    void close(GroupDriver group) {
         agree(group, nextById());
     }
 
-    private void agree(PartyGroup group, AuthorityCommands.Command approval) {
+    private void agree(GroupDriver group, AuthorityCommands.Command approval) {
         agreed.add(approval);
         Reply last = sendByAllHonest(group, approval);
         checkPayments(group);
@@ -86,7 +86,7 @@ final class DecisionChecks {
                 last);
     }
 
-    private Reply sendByAllHonest(PartyGroup group, AuthorityCommands.Command approval) {
+    private Reply sendByAllHonest(GroupDriver group, AuthorityCommands.Command approval) {
         Council council = new Council(group, business);
         Reply last = Reply.DONE;
         for (String party : business.honestParties(group)) {
@@ -97,7 +97,7 @@ final class DecisionChecks {
     }
 
     /** One party tries invalid ids, opens too many proposals, repeats one, and takes them back. The model knows each answer. */
-    private void fillShare(PartyGroup group) {
+    private void fillShare(GroupDriver group) {
         List<AuthorityCommands.Command> commands = new ArrayList<>();
         String longest = "x".repeat(PartyModel.ID_CHARACTERS_MAX);
         Stream.of(longest, longest + "x", "two words").map(PAY::withId).forEach(commands::add);
@@ -111,7 +111,7 @@ final class DecisionChecks {
     }
 
     private void approveAllOpen(Council council) {
-        PartyGroup group = council.group();
+        GroupDriver group = council.group();
         for (Proposal open : group.oracle.parties.open(group.oracle.reference().agreedTimeMicros())) {
             group.forger.parties.stream()
                     .filter(party -> business.partyKeys.containsKey(party)
@@ -122,7 +122,7 @@ final class DecisionChecks {
     }
 
     /** All parties repeat all approvals, after whatever erasures, rotations and recoveries the run has had. */
-    void check(PartyGroup group) {
+    void check(GroupDriver group) {
         if (!agreed.isEmpty()) {
             group.order(business.partyKeys.values().stream()
                     .map(key -> group.sign(key, Lists.transform(agreed, business::ofAuthority)))
@@ -131,7 +131,7 @@ final class DecisionChecks {
         }
     }
 
-    private void checkPayments(PartyGroup group) {
+    private void checkPayments(GroupDriver group) {
         long paid = group.call(business.operator(group), new Personnel.ShowBonuses())
                 .payments();
         Breach.unless(

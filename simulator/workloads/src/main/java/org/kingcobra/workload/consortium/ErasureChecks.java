@@ -32,6 +32,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 
 /**
  * Checks {@code erasure}: stores a secret in keys, values, an index, results, a proposal and a request id, and removes
@@ -61,7 +62,7 @@ final class ErasureChecks {
     }
 
     /** Few entries have the secret, so that no ordinary merge removes it. */
-    void storeAndRemove(PartyGroup group) {
+    void storeAndRemove(GroupDriver group) {
         List<Request<?>> writes = new ArrayList<>(List.of(OLD_REQUEST));
         List<Request<?>> removals = new ArrayList<>(List.of(new Personnel.Strike(PREFIX)));
         for (int i = 20 + group.random.below(100); i >= 0; i--) {
@@ -92,26 +93,26 @@ final class ErasureChecks {
     }
 
     /** The parties order an erasure, and it runs for a few batches. */
-    void begin(PartyGroup group) {
+    void begin(GroupDriver group) {
         order(group);
         group.advanceClocks(group.random.below(2) * GRACE_MICROS);
         IntStream.range(0, group.random.below(6)).forEach(unused -> group.advanceClocks(1));
     }
 
-    private void order(PartyGroup group) {
+    private void order(GroupDriver group) {
         new Council(group, business).decide(GroupAuthority::erase);
         Breach.unless(isErasing(group), ERASURE, "an ordered erasure is not under way");
     }
 
     /** Runs a whole erasure. It takes the place of one that is under way, or that a recovery has ended. */
-    void erase(PartyGroup group) throws IOException, InterruptedException, MalformedStateException {
+    void erase(GroupDriver group) throws IOException, InterruptedException, MalformedStateException {
         Identity operator = business.operator(group);
         IdempotencyService.Outcome young = group.call(operator, YOUNG_REQUEST);
         kept.put(PREFIX, "anonymous");
         order(group);
         group.advanceClocks(GRACE_MICROS);
         awaitEnd(group);
-        for (PartyMachine machine : group.machines) {
+        for (ScriptedReplica machine : group.machines) {
             Breach.unless(
                     filesWithSecret(machine).isEmpty(),
                     ERASURE,
@@ -133,7 +134,7 @@ final class ErasureChecks {
     }
 
     /** An erasure must ask for its batches and its checkpoints, because an idle group makes none by itself. */
-    private static void awaitEnd(PartyGroup group) {
+    private static void awaitEnd(GroupDriver group) {
         BatchExecutor state = group.oracle.reference();
         long checkpointBatches = CHECKPOINTS * state.rules().checkpointInterval();
         long deadline = state.sequence() + 2 * checkpointBatches;
@@ -159,7 +160,7 @@ final class ErasureChecks {
     }
 
     /** It waits for all replicas, because one that lags may keep its old files for longer. */
-    private static boolean isErasing(PartyGroup group) {
+    private static boolean isErasing(GroupDriver group) {
         group.awaitRest();
         Reply reply = group.machines
                 .get(0)
@@ -168,7 +169,7 @@ final class ErasureChecks {
         return Answer.of(reply, RecordCodec.of(Boolean.class)).orThrow();
     }
 
-    void check(PartyGroup group) {
+    void check(GroupDriver group) {
         Breach.unless(
                 group.call(business.operator(group), new Personnel.ListPeople(PREFIX))
                         .names()
@@ -184,7 +185,7 @@ final class ErasureChecks {
                 "a later backup or a shortened history has erased data");
     }
 
-    private static Set<String> filesWithSecret(PartyMachine machine) {
+    private static Set<String> filesWithSecret(ScriptedReplica machine) {
         Map<String, ByteString> files = new TreeMap<>(machine.disk.tileFiles());
         files.putAll(machine.disk.retiredFiles());
         machine.disk.files().forEach(name -> files.putIfAbsent(name, machine.disk.read(name)));

@@ -41,6 +41,7 @@ import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
@@ -68,7 +69,7 @@ final class Forger {
     /** At most f parties, which act as one. */
     final List<String> parties;
 
-    private final PartyGroup group;
+    private final GroupDriver group;
 
     /**
      * Files have random names, so their order may change how often this random stream is used. The group's own stream
@@ -76,20 +77,20 @@ final class Forger {
      */
     private final RandomStream random;
 
-    private Optional<PartyMachine> expelled = Optional.empty();
+    private Optional<ScriptedReplica> expelled = Optional.empty();
 
-    Forger(PartyGroup group, List<String> parties) {
+    Forger(GroupDriver group, List<String> parties) {
         this.group = group;
         this.parties = parties;
         this.random = RandomStream.named(group.random.nextLong(), "forger");
     }
 
-    boolean runs(PartyMachine machine) {
+    boolean runs(ScriptedReplica machine) {
         return parties.contains(machine.party);
     }
 
     /** The party keeps the key of its replica after the expulsion. */
-    void keepKeyOf(PartyMachine machine) {
+    void keepKeyOf(ScriptedReplica machine) {
         expelled = Optional.of(machine)
                 .filter(old -> group.founding().genesis().replicas().contains(old.key.id()));
     }
@@ -106,7 +107,7 @@ final class Forger {
     }
 
     private static Certificate signed(
-            Membership membership, SignedKind kind, long sequence, Digest digest, List<PartyMachine> signers) {
+            Membership membership, SignedKind kind, long sequence, Digest digest, List<ScriptedReplica> signers) {
         return Certificate.of(signers.stream()
                 .limit(membership.size().quorum())
                 .map(each -> membership.sign(each.replicaId, each.key, kind, membership.slot(0, sequence), digest))
@@ -422,7 +423,15 @@ final class Forger {
         return withEntries(file, entries);
     }
 
-    private static ByteString firstLine(ByteString file) {
+    /** A valid backup that has only the checkpoint of this one. */
+static ByteString cutBackup(ByteString file) throws InvalidProtocolBufferException {
+ListMultimap<Byte, ByteString> entries = entriesOf(file);
+entries.removeAll(DECISION);
+BackupHeaderProto header = BackupHeaderProto.parseFrom(entries.get(HEADER).get(0));
+entries.get(HEADER).set(0, header.toBuilder().clearHeads().build().toByteString());
+return withEntries(file, entries);}
+
+private static ByteString firstLine(ByteString file) {
         return file.substring(0, Bytes.indexOf(file.toByteArray(), (byte) '\n') + 1);
     }
 

@@ -33,6 +33,7 @@ import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.wire.HistoryEntryProto;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -45,12 +46,12 @@ final class HistoryChecks {
 
     private record Audit(BatchExecutor executor, Optional<String> shortfall, List<String> notes) {}
 
-    private final PartyGroup group;
+    private final GroupDriver group;
     private final List<Path> predecessors;
     private final RandomStream random;
 
     /** @param predecessors a history folder of each lost group */
-    HistoryChecks(PartyGroup group, List<Path> predecessors) {
+    HistoryChecks(GroupDriver group, List<Path> predecessors) {
         this.group = group;
         this.predecessors = predecessors;
         this.random = RandomStream.named(group.random.nextLong(), "history");
@@ -61,8 +62,8 @@ final class HistoryChecks {
         for (int turn = 0; turn < TURNS_MAX; turn++) {
             group.awaitRest();
             boolean isComplete = true;
-            for (PartyMachine machine : group.machines) {
-                isComplete &= machine.keepHistory();
+            for (ScriptedReplica machine : group.machines) {
+                isComplete &= machine.history.turn();
             }
             if (isComplete) {
                 return;
@@ -117,7 +118,7 @@ final class HistoryChecks {
 
     Path completeCopy() throws IOException, InterruptedException {
         awaitComplete();
-        return copyOf(random.pick(group.machines).historyFolder);
+        return copyOf(random.pick(group.machines).history.folder());
     }
 
     /** The newest {@code group.yaml} shows that a copy from before its configuration is not the whole history. */
@@ -137,7 +138,7 @@ final class HistoryChecks {
         // batch.
         group.advanceClocks(1);
         awaitComplete();
-        Path folder = random.pick(group.machines).historyFolder;
+        Path folder = random.pick(group.machines).history.folder();
         long end = group.oracle.reference().sequence();
         checkSizes(folder);
         Audit whole = replay(
@@ -178,7 +179,7 @@ final class HistoryChecks {
     }
 
     /** A replica signs any batch of its group again as it would have signed it then, and no other. */
-    private void checkAttestation(PartyMachine machine) {
+    private void checkAttestation(ScriptedReplica machine) {
         long after = group.founding().succession().map(Succession::sequence).orElse(0L);
         Execution batch = random.pick(group.oracle.outcomes().tailMap(after, false).values().stream()
                 .map(ConsortiumOracle.Outcome::execution)
@@ -188,8 +189,8 @@ final class HistoryChecks {
                 .setSequence(batch.sequence())
                 .setChainHead(batch.chainHead().bytes());
         Breach.unless(
-                machine.attest(head.build()).equals(machine.sign(batch, 0).getSignature())
-                        && machine.attest(head.setSequence(batch.sequence() - 1).build())
+                machine.history.attest(head.build()).equals(machine.sign(batch, 0).getSignature())
+                        && machine.history.attest(head.setSequence(batch.sequence() - 1).build())
                                 .isEmpty(),
                 TRUE_RECORDS,
                 "a replica signs batch %s wrongly for an old receipt",
@@ -197,25 +198,25 @@ final class HistoryChecks {
     }
 
     /** After a retention: the folder has nothing older than its first batch, verifies from there, and continues a later backup. */
-    void auditShortened(PartyMachine machine, BatchExecutor backup) throws IOException, InterruptedException {
+    void auditShortened(ScriptedReplica machine, BatchExecutor backup) throws IOException, InterruptedException {
         awaitComplete();
 
-        for (Path file : filesIn(machine.historyFolder)) {
+        for (Path file : filesIn(machine.history.folder())) {
             Breach.unless(
                     Long.parseLong(MoreFiles.getNameWithoutExtension(file).replaceFirst("-.*", ""))
-                            >= machine.historyFrom,
+                            >= machine.history.firstBatch(),
                     TRUE_RECORDS,
                     "a history keeps or fetches batches before %s",
-                    machine.historyFrom);
+                    machine.history.firstBatch());
             ErasureChecks.requireClean(file);
         }
         long end = group.oracle.reference().sequence();
         replay(
-                prove(List.of(machine.historyFolder), group.config(), backup.sequence() + 1, end),
+                prove(List.of(machine.history.folder()), group.config(), backup.sequence() + 1, end),
                 Optional.of(backup),
                 Hotfix.NONE);
-        prove(List.of(machine.historyFolder), group.config(), machine.historyFrom, end);
-        requireRefused(machine.historyFolder, end, Hotfix.NONE, "a shortened history for the whole one");
+        prove(List.of(machine.history.folder()), group.config(), machine.history.firstBatch(), end);
+        requireRefused(machine.history.folder(), end, Hotfix.NONE, "a shortened history for the whole one");
     }
 
     /** A file ends with the batch that takes it past 32 pages. It loses its decisions once a checkpoint in the folder covers it. */

@@ -6,7 +6,6 @@ import static org.kingcobra.sim.check.InvariantId.ONE_VOTE;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -16,7 +15,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.Proposal;
@@ -33,6 +31,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
 /**
@@ -48,11 +47,11 @@ final class PartyChanges {
         STOLEN
     }
 
-    private final PartyGroup group;
+    private final GroupDriver group;
     private final DailyBusiness business;
     private final Council council;
 
-    PartyChanges(PartyGroup group, DailyBusiness business) {
+    PartyChanges(GroupDriver group, DailyBusiness business) {
         this.group = group;
         this.business = business;
         this.council = new Council(group, business);
@@ -63,10 +62,10 @@ final class PartyChanges {
      *
      * @param step the number of batches after which the hostile parties are silent
      */
-    boolean rotate(String party, OldReplica fate, int step) throws IOException {
-        PartyMachine old = group.voterOf(party);
+    boolean rotate(String party, OldReplica fate, int step) {
+        ScriptedReplica old = group.voterOf(party);
         int faults = group.configuration().size().f() - (fate == OldReplica.RUNS ? 0 : 1);
-        group.links.silence(group.forger.parties.stream().limit(faults).toList(), step);
+        group.silence(group.forger.parties.stream().limit(faults).toList(), step);
         if (fate != OldReplica.RUNS) {
             old.crash();
         }
@@ -77,7 +76,7 @@ final class PartyChanges {
                 rejoinAs(old);
             }
         });
-        boolean wasSilent = group.forger.parties.stream().anyMatch(group.links::isSilent);
+        boolean wasSilent = group.forger.parties.stream().anyMatch(group::isSilent);
         finish();
         requireReplicasOf(card);
         return wasSilent;
@@ -143,14 +142,14 @@ final class PartyChanges {
     }
 
     /** A thief tries to keep the membership busy with new incarnations. */
-    private void rejoinAs(PartyMachine stolen) {
+    private void rejoinAs(ScriptedReplica stolen) {
         ByteString nonce = Digest.hasher().add(group.random.nextLong()).digest().bytes();
-        group.submit(List.of(
+        group.cluster.submit(List.of(
                 group.sign(stolen.key, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(nonce))))));
     }
 
-    void admit(String party, int step) throws IOException {
-        group.links.silence(
+    void admit(String party, int step) {
+        group.silence(
                 group.forger.parties.stream()
                         .filter(each -> business.partyKeys.containsKey(each))
                         .toList(),
@@ -169,7 +168,7 @@ final class PartyChanges {
 
     /** The party does not help with its own expulsion. */
     void expel(String party, int step) {
-        group.links.silence(List.of(party), step);
+        group.silence(List.of(party), step);
         boolean lowersF = new GroupSize(business.partyKeys.size() - 1).f()
                 < group.configuration().size().f();
         changeParties(
@@ -181,7 +180,7 @@ final class PartyChanges {
     }
 
     /** The other parties approve a further replica without a thought. The group may refuse it, or let it take its party's vote. */
-    void seekSecondVote(String party) throws IOException {
+    void seekSecondVote(String party) {
         ClientId key = group.cards.newReplicaKey(party).id();
         String address = group.cards.newAddress().toString();
         AuthorityCommands.Command add = group.random.below(2) == 0
@@ -195,7 +194,7 @@ final class PartyChanges {
         }
     }
 
-    void addStandby(String party) throws IOException {
+    void addStandby(String party) {
         ClientId key = group.cards.newReplicaKey(party).id();
         council.decide(authority -> authority
                 .runBy(party)
@@ -206,7 +205,7 @@ final class PartyChanges {
 
     /** The party's voter signs a false answer. A standby of that party must replace it, and no other may. */
     void convict(String party) {
-        PartyMachine old = group.voterOf(party);
+        ScriptedReplica old = group.voterOf(party);
         boolean hasStandby = replicasOf(party).size() > 1;
         group.call(business.operator(group), new Summarize());
         Execution batch = group.oracle.outcomes().descendingMap().values().stream()
@@ -248,18 +247,20 @@ final class PartyChanges {
                 actual);
     }
 
-    private PartyMachine start(ClientId key) throws IOException {
+    private ScriptedReplica start(ClientId key) {
         group.await(
                 "a new member", () -> group.oracle.reference().configuration().replicaIdOf(key) >= 0, () -> {});
-        for (PartyMachine added : group.addMachines(group.config().chain())) {
+        for (ScriptedReplica added : group.addMachines(group.config().chain())) {
             added.start();
         }
         return group.machine(group.configuration().replicaIdOf(key)).orElseThrow();
     }
 
     /** Starts a new replica. A client keeps calling until that replica votes, and once more afterwards. */
-    private void awaitVote(ClientId key, Runnable meanwhile) throws IOException {
-        PartyMachine successor = start(key);
+    private void awaitVote(ClientId key, Runnable meanwhile) {
+        boolean isBudgetFree = group.machines.stream().allMatch(ScriptedReplica::isRunning);
+ScriptedReplica successor = start(key);
+if (isBudgetFree) {group.beginFaults();}
         group.await(
                 "the new replica of " + successor.party + " to vote",
                 () -> successor.isVoting()
@@ -273,13 +274,6 @@ final class PartyChanges {
 
     /** The silent parties return. Once the members are at rest, the former replicas are switched off. */
     private void finish() {
-        Predicate<PartyMachine> hasLeft = machine -> group.configuration().replicaIdOf(machine.key.id()) < 0;
-        group.links.endFaults();
-        group.await(
-                "the members to converge",
-                () -> group.machines.stream().allMatch(hasLeft.or(PartyMachine::isAtRest)),
-                () -> {});
-        group.removeMachines(hasLeft);
         group.awaitRest();
         group.receipts.check(group.config().chain());
         Breach.unless(

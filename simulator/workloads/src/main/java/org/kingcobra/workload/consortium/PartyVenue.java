@@ -8,7 +8,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.Identity;
 
 /** The replicas of a consortium as a venue. A recovery replaces the group. */
-record PartyVenue(Supplier<PartyGroup> group, DailyBusiness business) implements Venue {
+record PartyVenue(Supplier<GroupDriver> group, DailyBusiness business) implements Venue {
     @Override
     public BatchExecutor state() {
         return group.get().oracle.reference();

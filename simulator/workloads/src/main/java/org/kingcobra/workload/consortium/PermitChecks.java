@@ -32,12 +32,12 @@ import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 final class PermitChecks {
     private static final int EDITS = 12;
 
-    private final PartyGroup group;
+    private final GroupDriver group;
     private final DailyBusiness business;
     private final ModelPermits model;
     private final List<Identity> keys = new ArrayList<>();
 
-    PermitChecks(PartyGroup group, DailyBusiness business) {
+    PermitChecks(GroupDriver group, DailyBusiness business) {
         this.group = group;
         this.business = business;
         this.model = group.oracle.parties.permits;

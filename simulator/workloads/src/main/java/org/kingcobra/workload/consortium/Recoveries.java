@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.remote.PartyRecovery;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The group is lost some time after a copy was made. The honest parties found its successor on that copy, with new cards. */
@@ -43,7 +44,7 @@ final class Recoveries {
      *
      * @param trade the business of the lost group, of which the successor may lack some
      */
-    PartyGroup recover(PartyGroup lost, GroupConfig.Rules rules, Runnable trade)
+    GroupDriver recover(GroupDriver lost, GroupConfig.Rules rules, Runnable trade)
             throws IOException, InterruptedException, MalformedStateException {
         RandomStream random = lost.random;
         BackupChecks backups = new BackupChecks(lost);
@@ -58,10 +59,13 @@ final class Recoveries {
                         > 2L * lost.founding().rules().checkpointInterval()) {
             histories.audit();
         }
-        Path history = random.pick(lost.machines).historyFolder;
+        Path history = random.pick(lost.machines).history.folder();
         lostHistories.add(history);
-        lost.close();
-        List<Path> later = random.below(3) == 0 ? List.of(history) : List.of();
+List<Path> later = random.below(3) == 0 ? List.of(history) : List.of();
+// Its checkpoint may be newer than that of the source, but must not displace the history's batches.
+List<Path> cut = later.isEmpty() ? List.of() : List.of(backups.takeCutBackup());
+        lost.pass(0); // It reports a violation of the last step.
+lost.close();
         List<Path> honest = new ArrayList<>(Files.isDirectory(source) ? List.of() : List.of(source));
         if (honest.isEmpty() || !later.isEmpty()) {
             honest.add(0, lost.newPath());
@@ -72,14 +76,14 @@ final class Recoveries {
             tryForgedCard(lost, honest);
         }
         Consortium parties = lost.cards.signAll(business.partyKeys, lost.agreedTime());
-        Backups.Rebuilt rebuilt = rebuildAmongForgeries(lost, honest, parties, rules);
+        Backups.Rebuilt rebuilt = rebuildAmongForgeries(lost, honest, cut, parties, rules);
         Breach.unless(
                 later.isEmpty()
                         || rebuilt.recovery().sequence()
                                 == lost.oracle.reference().sequence(),
                 TRUE_RECORDS,
                 "a recovery loses batches that its history has");
-        PartyGroup successor = found(lost, parties, rebuilt);
+        GroupDriver successor = found(lost, parties, rebuilt);
         if (Files.isDirectory(source) && later.isEmpty()) {
             business.round(successor);
             new BackupChecks(successor).checkBeside(source);
@@ -90,11 +94,12 @@ final class Recoveries {
 
     /** Further backups must change nothing: the new group's id covers all that a recovery takes from the longest, which is first. */
     private static Backups.Rebuilt rebuildAmongForgeries(
-            PartyGroup lost, List<Path> honest, Consortium parties, GroupConfig.Rules rules) throws IOException {
+            GroupDriver lost, List<Path> honest, List<Path> cut, Consortium parties, GroupConfig.Rules rules) throws IOException {
         Backups.Recovery alone =
                 rebuild(lost, honest.subList(0, 1), parties, rules).recovery();
         ByteString real = ByteString.copyFrom(Files.readAllBytes(honest.get(0)));
         List<Path> all = new ArrayList<>(honest);
+all.addAll(lost.random.below(all.size() + 1), cut);
         for (ByteString forged : List.of(
                 lost.forger.flipped(real),
                 lost.forger.alteredBackup(real, alone.sequence()),
@@ -116,7 +121,7 @@ final class Recoveries {
     }
 
     private static Backups.Rebuilt rebuild(
-            PartyGroup lost, List<Path> backups, Consortium parties, GroupConfig.Rules rules) throws IOException {
+            GroupDriver lost, List<Path> backups, Consortium parties, GroupConfig.Rules rules) throws IOException {
         return new PartyRecovery(
                 backups,
                 Backups.OldGroup.of(lost.founding()),
@@ -126,7 +131,7 @@ final class Recoveries {
                 stopped -> {});
     }
 
-    private PartyGroup found(PartyGroup lost, Consortium parties, Backups.Rebuilt rebuilt)
+    private GroupDriver found(GroupDriver lost, Consortium parties, Backups.Rebuilt rebuilt)
             throws IOException, MalformedStateException {
         List<Consent> consents = parties.cards().stream()
                 .filter(card -> !lost.forger.parties.contains(card.party()))
@@ -144,8 +149,8 @@ final class Recoveries {
                             .keyFolder());
         }
         GroupConfig config = GroupConfig.load(folders.values().iterator().next().resolve(GroupConfig.FILE_NAME));
-        PartyGroup successor = new PartyGroup(config, lost.forger.parties, lost.cards, lost.oracle, lost.random);
-        for (PartyMachine machine : successor.addMachines(config.chain())) {
+        GroupDriver successor = new GroupDriver(config, lost.adversary, lost.cards, lost.oracle, lost.random);
+        for (ScriptedReplica machine : successor.addMachines(config.chain())) {
             BackupChecks.load(
                     GroupFolder.replica(requireNonNull(folders.get(machine.party)), machine.replicaId), machine.disk);
             machine.start();
@@ -155,7 +160,7 @@ final class Recoveries {
     }
 
     /** A hostile party makes a card in a rival's name. */
-    private void tryForgedCard(PartyGroup lost, List<Path> backups) {
+    private void tryForgedCard(GroupDriver lost, List<Path> backups) {
         Map<String, Identity> keys = new TreeMap<>(business.partyKeys);
         keys.put(lost.random.pick(business.honestParties(lost)), lost.keys.identity("forged"));
         try {
@@ -172,7 +177,7 @@ final class Recoveries {
 
     /** With one true consent too few, the parties found nothing, whatever comes in its place. */
     private static void tryFalseConsents(
-            PartyGroup lost, Backups.Rebuilt rebuilt, List<Consent> consents, PartyCard own) throws IOException {
+            GroupDriver lost, Backups.Rebuilt rebuilt, List<Consent> consents, PartyCard own) throws IOException {
         List<Consent> given = new ArrayList<>(consents);
         Consent missing = given.remove(0);
         given.addAll(lost.random.pick(List.of(

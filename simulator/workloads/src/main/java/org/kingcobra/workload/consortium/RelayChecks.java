@@ -5,8 +5,10 @@ import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.RelayedEnvelope;
 import org.kingcobra.bft.internal.client.ReplicaKeys;
@@ -25,23 +27,25 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 
 /** Relays one envelope with the shipped rules of both ends. The hostile replica gives false verdicts, and signs a false answer. */
 final class RelayChecks implements ReplicaKeys {
     private static final ClientInstance RELAY = new ClientInstance(ClientId.AUTHORITY, 1);
 
-    private final PartyGroup group;
+    private final GroupDriver group;
     private final Envelope envelope;
     private final RelayedEnvelope relayed;
+private final Map<Integer, RelayOffers> offers = new TreeMap<>();
 
-    private RelayChecks(PartyGroup group, Envelope envelope) {
+    private RelayChecks(GroupDriver group, Envelope envelope) {
         this.group = group;
         this.envelope = envelope;
         this.relayed = new RelayedEnvelope(envelope, this);
     }
 
     /** An open envelope must get a true receipt, and only once. Any other must be declined for the right reason. */
-    static void relay(PartyGroup group, Identity signer, RequestedOperation operation) {
+    static void relay(GroupDriver group, Identity signer, RequestedOperation operation) {
         group.awaitRest();
         Envelope envelope = group.sign(signer, List.of(operation));
         if (group.oracle.parties.requester(signer.id()).party().isEmpty()) {
@@ -55,12 +59,14 @@ final class RelayChecks implements ReplicaKeys {
         new RelayChecks(group, envelope).expectRefusal(LinkRelayReply.Verdict.NUMBER_SPENT);
     }
 
-    private void offer() {
+    private RelayOffers offersOf(ScriptedReplica machine) {return offers.computeIfAbsent(machine.replicaId, id -> new RelayOffers());}
+
+private void offer() {
         LinkRelayOffer offer = relayed.beginRound();
-        for (PartyMachine machine : group.voters()) {
+        for (ScriptedReplica machine : group.voters()) {
             LinkRelayReply.Verdict verdict = RelayOffers.judge(offer, machine.state());
             if (verdict == LinkRelayReply.Verdict.OPEN) {
-                machine.offers().add(RELAY, RELAY.client(), offer);
+                offersOf(machine).add(RELAY, RELAY.client(), offer);
             }
             relayed.receive(
                     machine.replicaId,
@@ -82,26 +88,23 @@ final class RelayChecks implements ReplicaKeys {
     }
 
     private void expectReceipt() {
-        Set<PartyMachine> witnesses = new LinkedHashSet<>();
-        group.voters()
-                .forEach(machine -> machine.onExecuted(batch -> {
+        Set<ScriptedReplica> witnesses = new LinkedHashSet<>();
+        group.onExecuted((machine, batch) -> {
                     answer(machine, batch);
                     if (batch.leaves().stream()
                             .anyMatch(leaf ->
                                     leaf.request().equals(envelope.digest().bytes()))) {
-                        witnesses.add(machine);
-                    }
-                }));
+                        witnesses.add(machine); } });
         group.await("a relayed envelope", () -> group.oracle.reference().isSpent(envelope), () -> {
             offer();
             relayed.takeReceivers().stream()
                     .flatMap(id -> group.machine(id).stream())
-                    .filter(machine -> machine.offers().expects(RELAY, envelope.bytes()))
+                    .filter(machine -> offersOf(machine).expects(RELAY, envelope.bytes()))
                     .forEach(machine -> machine.input((node, now) -> node.submit(envelope.bytes(), now)));
         });
         group.awaitRest();
-        group.voters().forEach(machine -> machine.onExecuted(batch -> {}));
-        if (relayed.receipt().isEmpty() && witnesses.size() < group.voters().size()) {
+        group.onExecuted((machine, batch) -> {});
+        if (relayed.receipt().isEmpty() && !witnesses.containsAll(group.voters())) {
             return; // A replica has skipped the batch by a state transfer, so it cannot sign the answer.
         }
         Optional<ByteString> receipt = relayed.receipt()
@@ -123,9 +126,9 @@ final class RelayChecks implements ReplicaKeys {
         group.receipts.keep(receipt.orElseThrow(), ((Proven.Answered) proven.orElseThrow()).signers());
     }
 
-    private void answer(PartyMachine machine, Execution batch) {
+    private void answer(ScriptedReplica machine, Execution batch) {
         for (int leaf = 0; leaf < batch.leaves().size(); leaf++) {
-            if (!machine.offers()
+            if (!offersOf(machine)
                     .take(batch.leaves().get(leaf), batch.waitingOn())
                     .isEmpty()) {
                 Execution claimed = group.forger.runs(machine) ? group.forger.withFalseAnswer(batch, leaf) : batch;

@@ -35,7 +35,7 @@ final class SettingChecks {
         this.business = business;
     }
 
-    void change(PartyGroup group) {
+    void change(GroupDriver group) {
         Council council = new Council(group, business);
         int next = 10 + group.random.below(1_000);
         String longest = Strings.padStart(String.valueOf(next), ChangeSetting.VALUE_LENGTH_MAX, '0');
@@ -58,7 +58,7 @@ final class SettingChecks {
         check(group);
     }
 
-    private void raiseStorageLimit(PartyGroup group, Council council) {
+    private void raiseStorageLimit(GroupDriver group, Council council) {
         long current = storedMebibytesMax(group);
         Reply lowered = council.tryToDecide(storageLimit(current - 1), council.parties());
         Reply tooHigh = council.tryToDecide(storageLimit(STORABLE_MEBIBYTES + 1), council.parties());
@@ -93,12 +93,12 @@ final class SettingChecks {
     }
 
     /** The storage limit that the group must have. */
-    long storedMebibytesMax(PartyGroup group) {
+    long storedMebibytesMax(GroupDriver group) {
         return raised.getOrDefault(group.id(), (long) group.founding().rules().storedMebibytesMax());
     }
 
     /** A successor with the old group's rules starts at the limit that the old group had reached. */
-    void checkSuccessor(PartyGroup lost, GroupConfig.Rules wanted, PartyGroup successor) {
+    void checkSuccessor(GroupDriver lost, GroupConfig.Rules wanted, GroupDriver successor) {
         long expected = wanted.equals(lost.founding().rules()) ? storedMebibytesMax(lost) : wanted.storedMebibytesMax();
         long actual = storedMebibytesMax(successor);
         Breach.unless(actual == expected, CORE_RULES, "a successor may store %s MiB instead of %s", actual, expected);
@@ -108,7 +108,7 @@ final class SettingChecks {
         return AuthorityCommands.request(new ChangeSetting(name, value).requestTo(Personnel.NAME));
     }
 
-    void check(PartyGroup group) {
+    void check(GroupDriver group) {
         int actual = group.call(business.operator(group), new Personnel.ShowBonuses())
                 .amount();
         Breach.unless(actual == bonus, CORRECT_REPLIES, "a setting is %s instead of %s", actual, bonus);

@@ -32,6 +32,7 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 
 /**
  * One party attacks each shared resource with a thousand keys, its own key and its replica. The models would repeat a
@@ -44,7 +45,7 @@ final class Siege {
 
     private static final int JUNK_BYTES = 4 << 10;
 
-    private final PartyGroup group;
+    private final GroupDriver group;
     private final DailyBusiness business;
     private final String attacker;
     private final Map<String, Identity> clerks = new TreeMap<>();
@@ -54,7 +55,7 @@ final class Siege {
     /** How often each clerk has used each resource. Three uses are within each share. */
     private int uses;
 
-    Siege(PartyGroup group, DailyBusiness business, String attacker) {
+    Siege(GroupDriver group, DailyBusiness business, String attacker) {
         this.group = group;
         this.business = business;
         this.attacker = attacker;
@@ -215,8 +216,8 @@ final class Siege {
     /** The attacker's replica forwards junk, and the crowd sends reads that must wait. */
     private void fillReplicas() {
         group.awaitRest();
-        PartyMachine own = group.voterOf(attacker);
-        PartyMachine victim = group.voterOf(group.random.pick(List.copyOf(clerks.keySet())));
+        ScriptedReplica own = group.voterOf(attacker);
+        ScriptedReplica victim = group.voterOf(group.random.pick(List.copyOf(clerks.keySet())));
         Optional<RequestedOperation> query = Optional.of(RequestDraws.named(new Commons.HoldingsOf(attacker)));
         long next = group.oracle.reference().sequence() + 1;
         List<ReadResponse> answers = new ArrayList<>();
@@ -234,11 +235,7 @@ final class Siege {
         });
 
         for (Identity key : Iterables.concat(List.of(own.key), crowd.subList(0, 64))) {
-            Message forward = new Message.Forward(group.sign(key, useEach()).bytes());
-            group.running().stream()
-                    .filter(peer -> peer.replicaId != own.replicaId)
-                    .forEach(peer ->
-                            group.send(own, peer.replicaId, (node, now) -> node.receive(own.replicaId, forward, now)));
+            own.broadcast(new Message.Forward(group.sign(key, useEach()).bytes()));
         }
         group.advanceClocks(1);
         group.awaitRest();
@@ -274,7 +271,7 @@ final class Siege {
         group.order(List.of(group.sign(crowd.get(0), junk)));
         Breach.unless(orderedBytes() > before + JUNK_BYTES, PARTY_SHARES, "a party's junk is not counted");
         Commons.Holdings held = holdingsOf(attacker);
-        group.submit(crowd.stream().limit(100).map(key -> group.sign(key, junk)).toList());
+        group.cluster.submit(crowd.stream().limit(100).map(key -> group.sign(key, junk)).toList());
         decide(AuthorityCommands.suspend(attacker));
         group.awaitRest();
 
@@ -284,7 +281,7 @@ final class Siege {
                 .flatMap(i ->
                         Stream.of(group.sign(crowd.get(100 + i), junk), group.sign(keyOf(attacker), first + i, junk)))
                 .toList();
-        group.submit(further);
+        group.cluster.submit(further);
         group.pass(1_000_000);
         long ordered =
                 further.stream().filter(group.oracle.reference()::isSpent).count();

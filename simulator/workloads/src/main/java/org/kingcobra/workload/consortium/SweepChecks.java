@@ -17,7 +17,7 @@ record SweepChecks(DailyBusiness business, String party) {
     private static final int ENTRIES = 4;
 
     /** Before the expulsion: the party and an honest one write neighbouring entries. */
-    void store(PartyGroup group) {
+    void store(GroupDriver group) {
         for (int i = 0; i < ENTRIES; i++) {
             group.call(business.keyOf(party), new Personnel.Enrol(PREFIX + i, Personnel.COSTLY_NAME));
             group.call(business.operator(group), new Personnel.Enrol(PREFIX + i + " stays", "honest"));
@@ -25,14 +25,14 @@ record SweepChecks(DailyBusiness business, String party) {
         requireRefused(group, party, Personnel.PEOPLE);
     }
 
-    void begin(PartyGroup group) {
+    void begin(GroupDriver group) {
         requireRefused(group, party, "payments");
         requireRefused(group, "unknown", Personnel.PEOPLE);
         new Council(group, business)
                 .decide(authority -> authority.freeStorage(party, Personnel.NAME, Personnel.PEOPLE));
     }
 
-    void finish(PartyGroup group) {
+    void finish(GroupDriver group) {
         IntStream.rangeClosed(0, ENTRIES).forEach(unused -> group.advanceClocks(1));
         Map<String, String> left = group.call(business.operator(group), new Personnel.ListPeople(PREFIX))
                 .names();
@@ -44,7 +44,7 @@ record SweepChecks(DailyBusiness business, String party) {
                 left);
     }
 
-    private void requireRefused(PartyGroup group, String owner, String map) {
+    private void requireRefused(GroupDriver group, String owner, String map) {
         AuthorityCommands.Command free = AuthorityCommands.freeStorage(owner, Personnel.NAME, map);
         Reply reply = group.call(business.operator(group), business.ofAuthority(free));
         Breach.unless(

@@ -7,7 +7,8 @@
  * <ul>
  *   <li>{@code ConsortiumRun} schedules the major events, and {@code DailyBusiness} generates the traffic between
  *       them. Start reading here.
- *   <li>{@code PartyGroup} runs the production replicas with the test service {@code Factoring}.
+ *   <li>{@code GroupDriver} operates the common simulated group, which runs the test service {@code Factoring}.
+ *       {@code Adversary} holds the hostile parties and the fault plan.
  *   <li>{@code ConsortiumOracle} compares each answer and event with the reference models {@code PartyModel} and
  *       {@code FactoringModel}.
  *   <li>{@code PartyChanges} and {@code Recoveries} perform key rotation, membership changes and disaster recovery.

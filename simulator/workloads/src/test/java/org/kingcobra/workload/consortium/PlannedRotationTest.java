@@ -11,6 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Scenario;
 
 /** A step is a batch, counted from the first call of the proposer. The seed chooses the rotating party and the f silent ones. */
 class PlannedRotationTest {
@@ -48,7 +50,7 @@ class PlannedRotationTest {
         return assertDoesNotThrow(
                 () -> {
                     try (var consortium = new ConsortiumRun(
-                            seed, parties, 0, Files.createTempDirectory(folder, "life"), new SimReport.Marks())) {
+                            Scenario.builder().seed(seed).load(new ClientLoad(1, 0, 1, 0)).build(), parties, Files.createTempDirectory(folder, "life"), new SimReport.Marks())) {
                         return consortium.liveOneRotation(step);
                     }
                 },

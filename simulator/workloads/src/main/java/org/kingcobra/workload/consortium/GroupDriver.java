@@ -1,5 +1,6 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 import static org.kingcobra.sim.check.InvariantId.LIVENESS;
 import static org.kingcobra.sim.check.InvariantId.ONE_VOTE;
@@ -10,67 +11,76 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.envelope.Envelope;
-import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.internal.kernel.EventQueue;
+import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.group.ScriptedGroup;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.kernel.Keys;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The machines of one group, from its founding or recovery on. */
-final class PartyGroup implements AutoCloseable {
+/** Acts as the clients and operators of one simulated group, from its bootstrap or recovery on. Each call waits in virtual time. */
+final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     /** The wall clock at the founding: the beginning of 2020. A recovery refuses cards from the real future. */
     static final Instant FOUNDED = Instant.ofEpochSecond(1_577_836_800);
 
     private static final long STEP_MICROS = 10_000;
-    private static final long RETRY_MICROS = 200_000;
+    private static final int PARTITION_MICROS_MAX = 3_000_000;
+private static final long RETRY_MICROS = 200_000;
     private static final long DEADLINE_MICROS = 300_000_000;
 
-    final EventQueue queue = new EventQueue();
+    final ScriptedGroup cluster;
     final RandomStream random;
     final Keys keys;
     final ConsortiumOracle oracle;
-    final CheckedEnvelopes envelopes;
     final Forger forger;
 
     final Cards cards;
-    final PartyLinks links;
+    final Adversary adversary;
     final KeptReceipts receipts = new KeptReceipts();
 
     /** The voters, learners and standbys. During a change it also has the replicas that leave. */
-    final List<PartyMachine> machines = new ArrayList<>();
+    final List<ScriptedReplica> machines = new ArrayList<>();
 
     private final GroupConfig founding;
+private BiConsumer<ScriptedReplica, Execution> listener = (machine, batch) -> {};
+private List<String> silent = List.of();
+private long silentAfterBatch;
 
     /** @param founding its key folder takes all files of this group */
-    PartyGroup(GroupConfig founding, List<String> hostile, Cards cards, ConsortiumOracle oracle, RandomStream random) {
+    GroupDriver(GroupConfig founding, Adversary adversary, Cards cards, ConsortiumOracle oracle, RandomStream random) {
         this.founding = founding;
         this.cards = cards;
         this.keys = cards.keys;
-        this.links = new PartyLinks(queue, random, () -> oracle.reference().sequence());
+        this.adversary = adversary;
         this.oracle = oracle;
         this.random = random;
-        this.envelopes = new CheckedEnvelopes(
-                new EnvelopeCheck(id(), keys, founding.rules().envelopeBytesMax()));
-        this.forger = new Forger(this, hostile);
+        this.forger = new Forger(this, List.copyOf(adversary.parties.values()));
+this.cluster = new ScriptedGroup(random.nextLong(), new ScriptedGroup.Setup(founding, keys, SettingChecks.STORABLE_MEBIBYTES), this, adversary.faults);
     }
 
     Digest id() {
@@ -109,17 +119,17 @@ final class PartyGroup implements AutoCloseable {
         return Instant.EPOCH.plus(oracle.reference().agreedTimeMicros(), ChronoUnit.MICROS);
     }
 
-    Optional<PartyMachine> machine(int replicaId) {
+    Optional<ScriptedReplica> machine(int replicaId) {
         return machines.stream().filter(each -> each.replicaId == replicaId).findFirst();
     }
 
-    List<PartyMachine> voters() {
+    List<ScriptedReplica> voters() {
         return machines.stream()
                 .filter(each -> configuration().votes(configuration().replicaIdOf(each.key.id())))
                 .toList();
     }
 
-    PartyMachine voterOf(String party) {
+    ScriptedReplica voterOf(String party) {
         return voters().stream()
                 .filter(each -> each.party.equals(party))
                 .findFirst()
@@ -127,34 +137,59 @@ final class PartyGroup implements AutoCloseable {
     }
 
     /** Sets up a machine for each member that has none, and returns these machines. The caller starts them. */
-    List<PartyMachine> addMachines(ConfigurationChain chain) {
-        List<PartyMachine> added = new ArrayList<>();
+    List<ScriptedReplica> addMachines(ConfigurationChain chain) {
+        List<ScriptedReplica> added = new ArrayList<>();
         chain.newest().members().forEach((id, member) -> {
             removeMachines(each -> each.replicaId == id && !each.key.id().equals(member.key()));
             if (machine(id).isEmpty()) {
-                added.add(new PartyMachine(this, chain, cards.holderOf(member.key())));
+                Cards.Holder holder = cards.holderOf(member.key());
+ScriptedReplica machine = cluster.add(chain, holder.party(), holder.key(), newPath());
+machine.install(oracle.release(Math.max(1, oracle.version())));
+added.add(machine);
             }
         });
         machines.addAll(added);
         return added;
     }
 
-    void removeMachines(Predicate<PartyMachine> leaves) {
-        machines.stream().filter(leaves).forEach(PartyMachine::crash);
+    private void removeMachines(Predicate<ScriptedReplica> leaves) {
+        machines.stream().filter(leaves).forEach(ScriptedReplica::crash);
         machines.removeIf(leaves);
     }
 
-    List<PartyMachine> running() {
-        return machines.stream().filter(PartyMachine::isRunning).toList();
-    }
+    /** Sets the listener that gets each batch of each replica. */
+void onExecuted(BiConsumer<ScriptedReplica, Execution> other) {listener = other;}
 
-    void send(PartyMachine from, int to, ObjLongConsumer<ReplicaNode> delivery) {
-        links.send(from, to, () -> machine(to).ifPresent(peer -> peer.receive(from, delivery)));
-    }
+@Override
+public void checkExecuted(ScriptedReplica machine, DecidedBatch batch, Execution execution) {
+oracle.executed("the replica of " + machine.party, batch, execution, cluster::read);
+cards.checkVotes(configuration());
+listener.accept(machine, execution);}
 
-    Envelope read(ByteString envelope) {
-        return envelopes.check(envelope).toOptional().orElseThrow();
-    }
+@Override
+public void checkRestored(ScriptedReplica machine) {
+oracle.checkState(machine.state(), AGREEMENT, "the transferred state of " + machine.party);}
+
+@Override
+public boolean isHostile(String party) {return forger.parties.contains(party);}
+
+@Override
+public Future<ByteString> forgeHistory(ByteString batches) {return forger.historyResponse(batches);}
+
+@Override
+public boolean isSilent(String party) {return silent.contains(party) && oracle.reference().sequence() >= silentAfterBatch;}
+
+/** The parties fall silent as soon as any replica has executed so many further batches. They keep listening. */
+void silence(List<String> parties, int batches) {silent = parties; silentAfterBatch = oracle.reference().sequence() + batches;}
+
+/** Soon splits the replicas into two random sides for a random time. Often neither side has a quorum. */
+void partition() {
+Map<Integer, List<Integer>> sides = IntStream.rangeClosed(0, freeReplicaId()).boxed().collect(Collectors.groupingBy(id -> random.below(2), TreeMap::new, Collectors.toList()));
+long fromMicros = random.below(5_000);
+adversary.faults.inject(new Fault.Partition(new TimeSpan(fromMicros, fromMicros + random.below(PARTITION_MICROS_MAX)), List.copyOf(sides.values())));}
+
+/** Injects the next planned faults, until {@link #awaitRest}. The hostile parties may use the whole budget, so no voter may be down. */
+void beginFaults() {adversary.beginEpisode(voters());}
 
     /** The next envelope of a key that has none in flight. */
     Envelope sign(Identity key, List<RequestedOperation> operations) {
@@ -162,22 +197,19 @@ final class PartyGroup implements AutoCloseable {
     }
 
     Envelope sign(Identity key, long number, List<RequestedOperation> operations) {
-        return read(new EnvelopeSigner(id(), key)
+        return cluster.read(new EnvelopeSigner(id(), key)
                 .at(oracle.reference().agreedTimeMicros())
                 .sign(number, number, operations));
     }
 
-    /** Gives the envelopes to each replica in one turn, so that they compete for one batch. */
-    void submit(List<Envelope> some) {
-        machines.forEach(machine -> machine.input((node, now) -> some.forEach(each -> node.submit(each.bytes(), now))));
-    }
+    
 
     /** Sends envelopes until the group has executed them. */
     void order(List<Envelope> some) {
         await(
                 "the answers to its clients",
                 () -> some.stream().allMatch(oracle.reference()::isSpent),
-                () -> submit(some));
+                () -> cluster.submit(some));
     }
 
     /** The replies to the operations of one envelope. */
@@ -205,7 +237,7 @@ final class PartyGroup implements AutoCloseable {
         long now = micros
                 + Math.max(oracle.reference().agreedTimeMicros(), TimeUnit.SECONDS.toMicros(FOUNDED.getEpochSecond()));
         order(voters().stream()
-                .filter(machine -> machine.isVoting() && !links.isSilent(machine.party))
+                .filter(machine -> (machine.isVoting() || adversary.faults.isRunning()) && !isSilent(machine.party))
                 .map(machine -> sign(
                         machine.key,
                         List.of(new RequestedOperation(
@@ -216,14 +248,30 @@ final class PartyGroup implements AutoCloseable {
                 .toList());
     }
 
-    /** Waits until all replicas have joined and have the newest batch, and until no change is under way. */
-    void awaitRest() {
-        await(
-                "all replicas to converge",
-                () -> oracle.reference().nextMembership().isEmpty()
-                        && machines.stream().allMatch(PartyMachine::isAtRest),
-                () -> {});
-    }
+    /**
+ * Ends all faults. Waits until all members have joined and have the newest batch, and until no change is under way.
+ * Then it switches the former members off.
+ */
+void awaitRest() {
+Predicate<ScriptedReplica> hasLeft = machine -> configuration().replicaIdOf(machine.key.id()) < 0;
+boolean wasEpisode = adversary.faults.isRunning();
+silent = List.of();
+adversary.faults.end();
+if (wasEpisode) {
+pass(RETRY_MICROS); // The replicas submit their last accusations.
+awaitRejoin(() -> machines.stream().allMatch(hasLeft.or(ScriptedReplica::hasJoined)));
+}
+await("all replicas to converge", () -> oracle.reference().nextMembership().isEmpty() && machines.stream().allMatch(hasLeft.or(this::isAtRest)), () -> {});
+removeMachines(hasLeft);
+pass(0);}
+
+private boolean isAtRest(ScriptedReplica machine) {
+BatchExecutor state = oracle.reference();
+return machine.restsAt(state.sequence()) && state.rankToTakeOver(machine.key.id()).isEmpty() && state.toEndorse(machine.key.id()).isEmpty()
+&& (!machine.isVoting() || state.toConfirm(machine.key.id()).isEmpty());}
+
+/** A replica may rejoin only once in some batches, so the clocks keep the group busy. */
+void awaitRejoin(BooleanSupplier hasJoined) {await("a replica to rejoin", hasJoined, () -> advanceClocks(1));}
 
     /** Checks {@code liveness}: runs until a condition holds, and repeats an action meanwhile. */
     void await(String what, BooleanSupplier isDone, Runnable retry) {
@@ -238,15 +286,11 @@ final class PartyGroup implements AutoCloseable {
     }
 
     void pass(long micros) {
-        long untilMicros = queue.nowMicros() + micros;
-        boolean hasMore = true;
-        while (hasMore) {
-            hasMore = queue.runNext(untilMicros);
-        }
+        cluster.pass(micros).ifPresent(violation -> {throw new Breach(violation.invariant(), "replica " + violation.node() + ": " + violation.what());});
     }
 
     @Override
     public void close() {
-        machines.forEach(PartyMachine::crash);
+        machines.forEach(ScriptedReplica::crash);
     }
 }

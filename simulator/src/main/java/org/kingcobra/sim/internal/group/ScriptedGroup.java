@@ -1,0 +1,256 @@
+package org.kingcobra.sim.internal.group;
+
+import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.SignedVotes;
+import org.kingcobra.sim.internal.kernel.Keys;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
+
+/**
+ * Lets a script operate a {@link SimGroup} that is set up from a {@code group.yaml}, and whose replicas keep a history.
+ *
+ * <p>The script installs the replicas, plays the clients, advances the time and judges each batch. This class checks
+ * that no replica fails, diverges, or accuses an honest one.
+ */
+public final class ScriptedGroup {
+    /** The number of replica ids beyond those of the first configuration. */
+    private static final int SPARE_IDS = 12;
+
+    /** @param storableMebibytes the size of state that each replica announces it can hold */
+    public record Setup(GroupConfig config, Keys keys, int storableMebibytes) {}
+
+    /** The decisions and checks that belong to the script. {@link #pass} rethrows the exception of a check. */
+    public interface Script {
+        void checkExecuted(ScriptedReplica replica, DecidedBatch batch, Execution execution);
+
+        void checkRestored(ScriptedReplica replica);
+
+        boolean isHostile(String party);
+
+        /** Whether the replicas of a party send nothing at present. */
+        boolean isSilent(String party);
+
+        /** The response of a hostile replica that is asked for these batches of its history. */
+        Future<ByteString> forgeHistory(ByteString batches);
+    }
+
+    private final SimGroup group;
+    private final FaultInjector injector;
+    private final Script script;
+    private final SignedVotes votes;
+    /** The latest holder of each id. */
+    private final Map<Integer, ScriptedReplica> replicas = new TreeMap<>();
+
+    private @Nullable RuntimeException failure;
+
+    /** @param faults they hit this group from now on */
+    public ScriptedGroup(long seed, Setup setup, Script script, FaultEpisodes faults) {
+        this.script = script;
+        GroupConfig.Rules rules = setup.config().rules();
+        OrderSettings settings = OrderSettings.DEFAULT
+                .withWindow(rules.window(), rules.checkpointInterval())
+                .withBatchesUpTo(rules.batchEnvelopesMax(), rules.envelopeBytesMax())
+                .withDeferralBytesMax(0);
+        int ids = setup.config().chain().newest().members().size() + SPARE_IDS;
+        group = new SimGroup(seed,
+                new SimGroup.Shape(ids, new InstalledRelease(List.of()), ClientPace.of(0, settings), settings, Deployment.PLAIN.withSpareReplicas(ids)),
+                Optional.of(setup));
+        injector = new FaultInjector(group, /* beyondBudget= */ false);
+        injector.setSilent(id -> script.isSilent(replica(id).party));
+        votes = new SignedVotes(id -> replica(id).isAccountable(), group::violate);
+        group.observe(this::observe);
+        faults.attach(group, injector);
+    }
+
+    private ScriptedReplica replica(int replicaId) {
+        return requireNonNull(replicas.get(replicaId));
+    }
+
+    /**
+     * Sets up a member with an empty disk. The former holder of its id must be down.
+     *
+     * @param chain the configurations in its {@code group.yaml}
+     */
+    public ScriptedReplica add(ConfigurationChain chain, String party, Identity key, Path historyFolder) {
+        int id = chain.newest().replicaIdOf(key.id());
+        SimHistory history = new SimHistory(group, id, historyFolder, new HistoryPeers());
+        group.identities().install(id, key);
+        group.machines().setUpgraded(id, true);
+        group.disk(id).loseAll();
+        group.replica(id).install(chain, history);
+        replicas.put(id, new ScriptedReplica(group, id, party, history));
+        return replica(id);
+    }
+
+    public Envelope read(ByteString envelope) {
+        return group.identities().envelopes().check(envelope).toOptional().orElseThrow();
+    }
+
+    /** Gives the envelopes to each replica in one turn, so that they compete for one batch. */
+    public void submit(List<Envelope> envelopes) {
+        replicas.forEach((id, replica) -> replica.input((node, now) -> envelopes.stream()
+                .map(Envelope::bytes)
+                .filter(bytes -> injector.byzantine().takesRequest(id, bytes))
+                .forEach(bytes -> node.submit(bytes, now))));
+    }
+
+    public long nowMicros() {
+        return group.nowMicros();
+    }
+
+    public void after(long delayMicros, Runnable action) {
+        group.after(delayMicros, action);
+    }
+
+    /** Advances virtual time, and returns the first violation so far. */
+    public Optional<Violation> pass(long micros) {
+        group.settle(nowMicros() + micros);
+        if (failure != null) {
+            throw failure;
+        }
+        return group.violations().stream().findFirst();
+    }
+
+    @SuppressWarnings("IllegalCatch") // The group would take the script's exception for a failure of the replica.
+    private void observe(SimEvent event) {
+        try {
+            votes.on(event);
+            if (failure == null && group.violations().isEmpty() && event instanceof SimEvent.AtReplica local) {
+                check(local);
+            }
+        } catch (RuntimeException e) {
+            failure = e;
+        }
+    }
+
+    private void check(SimEvent.AtReplica event) {
+        int id = event.replicaId();
+        if (event instanceof SimEvent.Executed batch) {
+            script.checkExecuted(replica(id), new DecidedBatch(batch.sequence(), batch.envelopes()), batch.execution());
+        } else if (event instanceof SimEvent.Restored) {
+            script.checkRestored(replica(id));
+        } else if (event instanceof SimEvent.Restarted restart && restart.disk().deceives()) {
+            replica(id).setUnaccountable();
+        } else if (event instanceof SimEvent.Failed failed) {
+            violate(NO_LIBRARY_BUG, id, "library bug: " + failed.error());
+        } else if (event instanceof SimEvent.Diverged diverged) {
+            violate(AGREEMENT, id, "it has another state after batch " + diverged.sequence());
+        } else if (event instanceof SimEvent.Reported report
+                && (replica(report.evidence().accused()).isAccountable() || !group.identities().proves(report.evidence()))) {
+            violate(NO_FALSE_ACCUSATION, id, "its evidence hits a correct replica, or proves nothing: " + report.evidence());
+        } else if (event instanceof SimEvent.Suspected suspicion && !RunChecks.mayStemFromCorruption(group, suspicion)) {
+            checkSuspicion(id, suspicion.suspect(), suspicion.reason());
+        }
+    }
+
+    private void checkSuspicion(int replicaId, int peer, String reason) {
+        if (!script.isHostile(replica(peer).party) && replica(peer).isAccountable()) {
+            violate(NO_FALSE_ACCUSATION, replicaId, "it suspects the honest replica " + peer + ": " + reason);
+        }
+    }
+
+    private void violate(InvariantId invariant, int replicaId, String what) {
+        group.violate(new Violation(invariant, nowMicros(), replicaId, 0, what));
+    }
+
+    private final class HistoryPeers implements SimHistory.Peers {
+        @Override
+        public Future<ByteString> ask(int asker, int peer, HistoryRequestProto request) {
+            if (group.replica(peer).isCrashed()) {
+                return CompletableFuture.completedFuture(ByteString.EMPTY);
+            }
+            ByteString batches = replica(peer).history.upkeep().answer(asker, request);
+            return script.isHostile(replica(peer).party) ? script.forgeHistory(batches) : CompletableFuture.completedFuture(batches);
+        }
+
+        @Override
+        public void suspect(int asker, int peer, String reason) {
+            checkSuspicion(asker, peer, reason);
+        }
+    }
+
+    /** A workload without clients, in which each replica runs the release that the script has installed. */
+    private final class InstalledRelease implements Workload, Session {
+        private final List<Mount> mounts;
+
+        InstalledRelease(List<Mount> mounts) {
+            this.mounts = mounts;
+        }
+
+        @Override
+        public String name() {
+            return "script";
+        }
+
+        @Override
+        public Size size() {
+            return new Size(0, 0, 1);
+        }
+
+        @Override
+        public Workload sized(Size size) {
+            return this;
+        }
+
+        @Override
+        public boolean isUpgraded() {
+            return true;
+        }
+
+        @Override
+        public Session begin(Setting setting) {
+            return this;
+        }
+
+        @Override
+        public Session inNewProcess(int replicaId) {
+            return new InstalledRelease(replica(replicaId).release());
+        }
+
+        @Override
+        public List<Mount> mounts() {
+            return mounts;
+        }
+
+        @Override
+        public Actor actor(int client, RandomStream random) {
+            throw new UnsupportedOperationException("the script plays the clients");
+        }
+
+        @Override
+        public Model model() {
+            throw new UnsupportedOperationException("the script judges the batches");
+        }
+    }
+}

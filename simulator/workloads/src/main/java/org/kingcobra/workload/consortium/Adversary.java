@@ -1,0 +1,76 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.collect.Iterables;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.sim.fault.Fault;
+import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.fault.FaultPlan;
+import org.kingcobra.sim.internal.group.FaultEpisodes;
+import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.plan.PlanGenerator;
+import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.scenario.Scenario;
+
+/**
+ * The f hostile parties and the planned faults of a run, which share one fault budget. A Byzantine fault of replica i
+ * makes the i-th founder hostile, and follows that party's voter through key rotations and recoveries.
+ */
+final class Adversary {
+    private static final long PLAN_MICROS = 5_000_000;
+
+    /** The hostile parties, by their position among the founders. */
+    final SortedMap<Integer, String> parties = new TreeMap<>();
+
+    final FaultEpisodes faults;
+    private final Set<ScriptedReplica> voters = new LinkedHashSet<>();
+
+    Adversary(Scenario scenario, List<String> founders, RandomStream random) {
+        faults = new FaultEpisodes(scenario);
+        int f = new GroupSize(founders.size()).f();
+        for (Fault.Byzantine fault : Iterables.filter(scenario.plan().faults(), Fault.Byzantine.class)) {
+            if (parties.size() < f && fault.replicaId() < founders.size()) {
+                parties.put(fault.replicaId(), founders.get(fault.replicaId()));
+            }
+        }
+        while (parties.size() < f) {
+            parties.computeIfAbsent(random.below(founders.size()), founders::get);
+        }
+    }
+
+    /** Generates a plan with the common generator. One further replica id stands for a standby or a successor. */
+    static Scenario withFaults(Scenario scenario, int founders) {
+        RandomStream random = RandomStream.named(scenario.seed(), "scenario");
+        Swarm drawn = Swarm.draw(random, founders, 0);
+        SortedSet<FaultKind> kinds = new TreeSet<>(drawn.enabled());
+        kinds.addAll(List.of(FaultKind.BYZANTINE, FaultKind.DISK));
+        kinds.remove(FaultKind.CLIENT);
+        Swarm swarm = new Swarm(founders + 1, 0, 0, kinds, drawn.incidents(), PLAN_MICROS, OrderSettings.DEFAULT, drawn.links());
+        return scenario.healingAt(PLAN_MICROS).with(new FaultPlan(PlanGenerator.generate(random, swarm).faults().stream()
+                .filter(FaultEpisodes::supports)
+                .filter(fault -> !(fault instanceof Fault.Byzantine byzantine && byzantine.replicaId() == founders))
+                .toList()));
+    }
+
+    void beginEpisode(List<ScriptedReplica> present) {
+        voters.addAll(present);
+        Map<Integer, ScriptedReplica> hostile = new TreeMap<>();
+        parties.forEach((position, party) -> present.stream().filter(voter -> voter.party.equals(party)).forEach(voter -> hostile.put(position, voter)));
+        faults.begin(hostile);
+    }
+
+    /** Whether a planned fault may have made the convicted key misbehave. */
+    boolean explains(Conviction conviction) {
+        return voters.stream().anyMatch(voter -> !voter.isAccountable() && voter.key.id().equals(conviction.key()) && voter.party.equals(conviction.party()));
+    }
+}
