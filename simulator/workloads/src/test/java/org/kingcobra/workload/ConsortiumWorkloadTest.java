@@ -36,20 +36,22 @@ class ConsortiumWorkloadTest {
                 CoreStatus.KEY_TOO_LONG,
                 CoreStatus.CLIENT_NOT_PERMITTED);
         Set<FaultKind> notInjected = EnumSet.of(FaultKind.BYZANTINE, FaultKind.DISK, FaultKind.LINKS);
-for (long seed = 0; seed < 3 || (seed < 20 && !missing.isEmpty()); seed++) {
+        for (long seed = 0; seed < 3 || (seed < 20 && !missing.isEmpty()); seed++) {
             SimReport report = Simulation.run(scenarioOf(seed));
             assertEquals(List.of(), report.violations(), report.scenario()::toString);
             notInjected.removeAll(report.faults().keySet());
-missing.removeIf(status -> report.marks().refusals().contains(status.name()));
+            missing.removeIf(status -> report.marks().refusals().contains(status.name()));
         }
         assertEquals(Set.of(), missing);
-assertEquals(Set.of(), notInjected);}
+        assertEquals(Set.of(), notInjected);
+    }
 
-@Test
-void aFaultThatItCannotInjectIsRejected() {
-Scenario twins = scenarioOf(0).with(FaultPlan.of(new Fault.Twins(0, TimeSpan.ever())));
+    @Test
+    void aFaultThatItCannotInjectIsRejected() {
+        Scenario twins = scenarioOf(0).with(FaultPlan.of(new Fault.Twins(0, TimeSpan.ever())));
 
-assertThrows(IllegalArgumentException.class, () -> Simulation.run(twins));}
+        assertThrows(IllegalArgumentException.class, () -> Simulation.run(twins));
+    }
 
     /** The backup of this schedule has more tile files than all replicas serve in one second. */
     @Test
@@ -61,11 +63,13 @@ assertThrows(IllegalArgumentException.class, () -> Simulation.run(twins));}
     @Test
     @Tag("full")
     void aShortRunWithAnEquivocatorReplaysExactlyAlthoughItUsesRealFiles() {
-        Scenario scenario = scenarioOf(100).with(scenarioOf(100).load().withOperations(1)).with(FaultPlan.parse("byz,0,0-ever,EQUIVOCATOR"));
+        Scenario scenario = scenarioOf(100)
+                .with(scenarioOf(100).load().withOperations(1))
+                .with(FaultPlan.parse("byz,0,0-ever,EQUIVOCATOR"));
         SimReport first = Simulation.run(scenario);
 
         assertEquals(List.of(), first.violations(), scenario::toString);
-assertEquals(Set.of(Behaviour.EQUIVOCATOR), first.behaviours().keySet());
+        assertEquals(Set.of(Behaviour.EQUIVOCATOR), first.behaviours().keySet());
         assertEquals(
                 first.trace(),
                 Simulation.run(Scenario.parse(scenario.toString())).trace());

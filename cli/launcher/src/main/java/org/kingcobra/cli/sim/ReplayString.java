@@ -27,8 +27,8 @@ final class ReplayString {
     private static Scenario scenario(String text) throws UsageException {
         try {
             Scenario scenario = Scenario.parse(text);
-StandaloneWorkload.named(scenario.workload()).ifPresent(own -> own.checkPlan(scenario));
-return scenario;
+            StandaloneWorkload.named(scenario.workload()).ifPresent(own -> own.checkPlan(scenario));
+            return scenario;
         } catch (IllegalArgumentException e) {
             throw new UsageException(
                     SafeText.of(text) + " is not a replay string: " + SafeText.line(String.valueOf(e.getMessage())));

@@ -33,7 +33,7 @@ final class ByzantineReplicas {
     private final TreeMap<Integer, ByzantineReplica> byzantine = new TreeMap<>();
     private final TreeMap<Behaviour, Long> effects = new TreeMap<>();
     private final CollusionPlan plan;
-private int episode;
+    private int episode;
 
     ByzantineReplicas(SimGroup group) {
         this.group = group;
@@ -49,20 +49,30 @@ private int episode;
     void misbehave(int replicaId, Behaviour behaviour, long fromMicros, long toMicros) {
         ByzantineReplica faulty = byzantine.computeIfAbsent(replicaId, this::corrupt);
         at(fromMicros, () -> faulty.begin(behaviour));
-at(toMicros, () -> faulty.end(behaviour));}
+        at(toMicros, () -> faulty.end(behaviour));
+    }
 
-private void at(long micros, Runnable action) {int planned = episode;
-group.after(micros - group.nowMicros(), () -> {if (episode == planned) {action.run();}});}
+    private void at(long micros, Runnable action) {
+        int planned = episode;
+        group.after(micros - group.nowMicros(), () -> {
+            if (episode == planned) {
+                action.run();
+            }
+        });
+    }
 
-/** Ends all behaviours, also those that have not begun, and returns their share of the fault budget. */
-void endAll() {episode++;
-byzantine.values().forEach(faulty -> List.of(Behaviour.values()).forEach(faulty::end));
-group.clearByzantine();}
+    /** Ends all behaviours, also those that have not begun, and returns their share of the fault budget. */
+    void endAll() {
+        episode++;
+        byzantine.values().forEach(faulty -> List.of(Behaviour.values()).forEach(faulty::end));
+        group.clearByzantine();
+    }
 
-/** Shows a script's envelope to the replica's behaviours. Returns whether the honest protocol gets it too. */
-boolean takesRequest(int replicaId, ByteString envelope) {
-ByzantineReplica faulty = byzantine.get(replicaId);
-return faulty == null || faulty.requested(group.replicaCount(), envelope);}
+    /** Shows a script's envelope to the replica's behaviours. Returns whether the honest protocol gets it too. */
+    boolean takesRequest(int replicaId, ByteString envelope) {
+        ByzantineReplica faulty = byzantine.get(replicaId);
+        return faulty == null || faulty.requested(group.replicaCount(), envelope);
+    }
 
     private ByzantineReplica corrupt(int replicaId) {
         ByzantineReplica faulty = new ByzantineReplica(new SimEnvironment(replicaId));

@@ -33,9 +33,11 @@ final class FaultBudget {
         byzantine.set(replicaId);
     }
 
-    void clearByzantine() {byzantine.clear();}
+    void clearByzantine() {
+        byzantine.clear();
+    }
 
-void forgets(int replicaId, Digest incarnation) {
+    void forgets(int replicaId, Digest incarnation) {
         amnesiac.put(replicaId, incarnation);
     }
 

@@ -38,8 +38,13 @@ public final class FaultEpisodes {
     /** The links between episodes lose one message in 300. */
     private static final LinkPolicy CALM = new LinkPolicy(200, 300, 3_333, 0, 0);
     /** These need simulated clients, or the common model of core commands. */
-    private static final Set<Behaviour> UNSUPPORTED = Sets.immutableEnumSet(Behaviour.FALSE_REPLIES, Behaviour.EVASIVE_REPLIES,
-            Behaviour.UNSIGNED_REPLIES, Behaviour.SILENT_REPLIER, Behaviour.FALSE_HINTS, Behaviour.CORE_COMMANDS);
+    private static final Set<Behaviour> UNSUPPORTED = Sets.immutableEnumSet(
+            Behaviour.FALSE_REPLIES,
+            Behaviour.EVASIVE_REPLIES,
+            Behaviour.UNSIGNED_REPLIES,
+            Behaviour.SILENT_REPLIER,
+            Behaviour.FALSE_HINTS,
+            Behaviour.CORE_COMMANDS);
 
     private final List<Fault> plan;
     private final long healAtMicros;
@@ -56,7 +61,8 @@ public final class FaultEpisodes {
     public FaultEpisodes(Scenario scenario) {
         this.healAtMicros = scenario.healAtMicros();
         this.plan = scenario.plan().faults().stream()
-                .filter(fault -> fault instanceof Fault.Byzantine || fault.during().fromMicros() <= healAtMicros)
+                .filter(fault ->
+                        fault instanceof Fault.Byzantine || fault.during().fromMicros() <= healAtMicros)
                 .sorted(Comparator.comparingLong(fault -> fault.during().fromMicros()))
                 .toList();
     }
@@ -95,7 +101,10 @@ public final class FaultEpisodes {
     }
 
     private Optional<Long> nextMicros() {
-        return upcoming().filter(fault -> !(fault instanceof Fault.Restart)).map(fault -> fault.during().fromMicros()).findFirst();
+        return upcoming()
+                .filter(fault -> !(fault instanceof Fault.Restart))
+                .map(fault -> fault.during().fromMicros())
+                .findFirst();
     }
 
     public boolean isRunning() {
@@ -119,7 +128,9 @@ public final class FaultEpisodes {
         begunMicros = OptionalLong.of(group().nowMicros());
         hostile.values().forEach(replica -> group().setFaulty(replica.replicaId));
         for (Fault fault : Iterables.filter(plan, each -> each.during().untilMicros() >= planMicros)) {
-            TimeSpan rest = new TimeSpan(Math.max(0, fault.during().fromMicros() - planMicros), fault.during().untilMicros() - planMicros);
+            TimeSpan rest = new TimeSpan(
+                    Math.max(0, fault.during().fromMicros() - planMicros),
+                    fault.during().untilMicros() - planMicros);
             if (!(fault instanceof Fault.Byzantine byzantine)) {
                 inject(fault.during(rest));
             } else if (hostile.containsKey(byzantine.replicaId())) {
@@ -148,7 +159,9 @@ public final class FaultEpisodes {
     /** A crashed replica finds the disk of its next planned restart. */
     private void heal() {
         if (isRunning()) {
-            upcoming().filter(Fault.Restart.class::isInstance).forEach(restart -> inject(restart.during(new TimeSpan(0, 0))));
+            upcoming()
+                    .filter(Fault.Restart.class::isInstance)
+                    .forEach(restart -> inject(restart.during(new TimeSpan(0, 0))));
             group().settle(group().nowMicros());
         }
         injector().heal();

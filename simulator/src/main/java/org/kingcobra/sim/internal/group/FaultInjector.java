@@ -54,7 +54,7 @@ final class FaultInjector {
     private final Occasions occasions = new Occasions();
     private final RuntimeSignals signals;
     private IntPredicate isSilent = node -> false;
-private int healings;
+    private int healings;
 
     FaultInjector(SimGroup group, boolean beyondBudget) {
         this.group = group;
@@ -63,12 +63,16 @@ private int healings;
         this.signals = new RuntimeSignals(group);
     }
 
-    ByzantineReplicas byzantine() {return byzantine;}
+    ByzantineReplicas byzantine() {
+        return byzantine;
+    }
 
-/** Drops the messages of each node while it meets this condition, also after {@link #heal}. */
-void setSilent(IntPredicate condition) {isSilent = condition;}
+    /** Drops the messages of each node while it meets this condition, also after {@link #heal}. */
+    void setSilent(IntPredicate condition) {
+        isSilent = condition;
+    }
 
-/** The times of the faults count from now. */
+    /** The times of the faults count from now. */
     void schedule(List<Fault> faults) {
         faults.forEach(fault -> fault.match(new Scheduling()));
         group.network().setReachability(this::reaches);
@@ -90,7 +94,7 @@ void setSilent(IntPredicate condition) {isSilent = condition;}
     /** Ends all faults except Byzantine behaviour, and restarts each crashed replica. */
     void heal() {
         healings++;
-conditions.clear();
+        conditions.clear();
         group.publish(new Healed(group.nowMicros()));
         crashPoints.clear();
         partitions.clear();
@@ -134,13 +138,20 @@ conditions.clear();
                 return false;
             }
         }
-        return !isSilent.test(from);}
+        return !isSilent.test(from);
+    }
 
-/** Runs an action after a delay, unless {@link #heal} comes first. */
-void unlessHealed(long delayMicros, Runnable action) {int before = healings;
-group.after(delayMicros, () -> {if (healings == before) {action.run();}});}
+    /** Runs an action after a delay, unless {@link #heal} comes first. */
+    void unlessHealed(long delayMicros, Runnable action) {
+        int before = healings;
+        group.after(delayMicros, () -> {
+            if (healings == before) {
+                action.run();
+            }
+        });
+    }
 
-private void unclog(Fault.Clog clog) {
+    private void unclog(Fault.Clog clog) {
         group.network().unclog(clog.from(), clog.to());
         signals.open(clog.to(), clog.from());
     }
@@ -155,7 +166,8 @@ private void unclog(Fault.Clog clog) {
 
     /** @param begin starts the fault, and returns whether it has had an effect */
     private void at(Fault fault, BooleanSupplier begin) {
-        unlessHealed(fault.during().fromMicros(), () -> { if ( begin.getAsBoolean()) {
+        unlessHealed(fault.during().fromMicros(), () -> {
+            if (begin.getAsBoolean()) {
                 count(fault.kind());
             }
         });
@@ -389,7 +401,9 @@ private void unclog(Fault.Clog clog) {
                 at(fault, () -> true);
                 byzantine.misbehave(
                         fault.replicaId(),
-                        fault.behaviour(), group.nowMicros() + fault.during().fromMicros(), group.nowMicros() + fault.during().untilMicros());
+                        fault.behaviour(),
+                        group.nowMicros() + fault.during().fromMicros(),
+                        group.nowMicros() + fault.during().untilMicros());
             }
             return true;
         }

@@ -104,18 +104,20 @@ final class GroupIdentities {
     }
 
     /** Each replica has a placeholder until its key is {@linkplain #install installed}. */
-GroupIdentities(ScriptedGroup.Setup setup, SimGroup.Shape shape) {
-GroupConfig config = setup.config();
-keys = setup.keys();
-replicas.addAll(Collections.nCopies(shape.replicas(), keys.identity("vacant")));
-authority = List.of();
-genesis = config.genesis();
-membership = Membership.first(config.chain(), keys).inHistory(config.historyId().orElseThrow());
-envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), keys, config.rules().envelopeBytesMax()));
-rules = GroupRecord.executionLimits(config.rules());
-}
+    GroupIdentities(ScriptedGroup.Setup setup, SimGroup.Shape shape) {
+        GroupConfig config = setup.config();
+        keys = setup.keys();
+        replicas.addAll(Collections.nCopies(shape.replicas(), keys.identity("vacant")));
+        authority = List.of();
+        genesis = config.genesis();
+        membership = Membership.first(config.chain(), keys)
+                .inHistory(config.historyId().orElseThrow());
+        envelopes = new CheckedEnvelopes(
+                new EnvelopeCheck(genesis.groupId(), keys, config.rules().envelopeBytesMax()));
+        rules = GroupRecord.executionLimits(config.rules());
+    }
 
-/** The table of clients is small, so that it fills. But each party's share of it must hold that party's keys. */
+    /** The table of clients is small, so that it fills. But each party's share of it must hold that party's keys. */
     private static ExecutionLimits rules(SimGroup.Shape shape, int entries, int keysPerParty) {
         ExecutionLimits rules = new ExecutionLimits(
                 shape.settings().window(),
@@ -162,9 +164,11 @@ rules = GroupRecord.executionLimits(config.rules());
         return membership.group();
     }
 
-    Digest historyId() {return membership.historyId();}
+    Digest historyId() {
+        return membership.historyId();
+    }
 
-Identity authority() {
+    Identity authority() {
         return authority.get(0);
     }
 

@@ -123,12 +123,17 @@ final class RunChecks implements Observer {
                     && isFirstCopy(sent.from(), ordering.message());
         } else if (event instanceof ReceivedFromFaulty received) {
             return group.replica(received.replicaId()).hears();
-        } else if (event instanceof Suspected suspicion) { return !mayStemFromCorruption(group, suspicion);}
-return true;}
+        } else if (event instanceof Suspected suspicion) {
+            return !mayStemFromCorruption(group, suspicion);
+        }
+        return true;
+    }
 
-/** A corrupted message looks like a fault of its sender. */
-static boolean mayStemFromCorruption(SimGroup group, Suspected suspicion) {
-return group.network().hasDamaged(suspicion.suspect(), suspicion.replicaId()) || group.network().hasDamaged(suspicion.replicaId(), suspicion.suspect());}
+    /** A corrupted message looks like a fault of its sender. */
+    static boolean mayStemFromCorruption(SimGroup group, Suspected suspicion) {
+        return group.network().hasDamaged(suspicion.suspect(), suspicion.replicaId())
+                || group.network().hasDamaged(suspicion.replicaId(), suspicion.suspect());
+    }
 
     /** Whether the replica has not just sent the same message to another peer. */
     private boolean isFirstCopy(int from, Message message) {

@@ -83,8 +83,14 @@ public final class ScriptedGroup {
                 .withBatchesUpTo(rules.batchEnvelopesMax(), rules.envelopeBytesMax())
                 .withDeferralBytesMax(0);
         int ids = setup.config().chain().newest().members().size() + SPARE_IDS;
-        group = new SimGroup(seed,
-                new SimGroup.Shape(ids, new InstalledRelease(List.of()), ClientPace.of(0, settings), settings, Deployment.PLAIN.withSpareReplicas(ids)),
+        group = new SimGroup(
+                seed,
+                new SimGroup.Shape(
+                        ids,
+                        new InstalledRelease(List.of()),
+                        ClientPace.of(0, settings),
+                        settings,
+                        Deployment.PLAIN.withSpareReplicas(ids)),
                 Optional.of(setup));
         injector = new FaultInjector(group, /* beyondBudget= */ false);
         injector.setSilent(id -> script.isSilent(replica(id).party));
@@ -167,9 +173,14 @@ public final class ScriptedGroup {
         } else if (event instanceof SimEvent.Diverged diverged) {
             violate(AGREEMENT, id, "it has another state after batch " + diverged.sequence());
         } else if (event instanceof SimEvent.Reported report
-                && (replica(report.evidence().accused()).isAccountable() || !group.identities().proves(report.evidence()))) {
-            violate(NO_FALSE_ACCUSATION, id, "its evidence hits a correct replica, or proves nothing: " + report.evidence());
-        } else if (event instanceof SimEvent.Suspected suspicion && !RunChecks.mayStemFromCorruption(group, suspicion)) {
+                && (replica(report.evidence().accused()).isAccountable()
+                        || !group.identities().proves(report.evidence()))) {
+            violate(
+                    NO_FALSE_ACCUSATION,
+                    id,
+                    "its evidence hits a correct replica, or proves nothing: " + report.evidence());
+        } else if (event instanceof SimEvent.Suspected suspicion
+                && !RunChecks.mayStemFromCorruption(group, suspicion)) {
             checkSuspicion(id, suspicion.suspect(), suspicion.reason());
         }
     }
@@ -191,7 +202,9 @@ public final class ScriptedGroup {
                 return CompletableFuture.completedFuture(ByteString.EMPTY);
             }
             ByteString batches = replica(peer).history.upkeep().answer(asker, request);
-            return script.isHostile(replica(peer).party) ? script.forgeHistory(batches) : CompletableFuture.completedFuture(batches);
+            return script.isHostile(replica(peer).party)
+                    ? script.forgeHistory(batches)
+                    : CompletableFuture.completedFuture(batches);
         }
 
         @Override

@@ -123,7 +123,8 @@ public final class ScriptedReplica {
     }
 
     public SignedReply sign(Execution batch, int leaf) {
-        ByteString attestation = SignedReplies.attestation(group.identities().genesis(), group.identities().historyId(), replicaId, batch);
+        ByteString attestation = SignedReplies.attestation(
+                group.identities().genesis(), group.identities().historyId(), replicaId, batch);
         return SignedReplies.reply(batch, leaf, attestation, SignedReplies.sign(key, attestation));
     }
 

@@ -61,7 +61,7 @@ final class SimGroup {
     private final SimConnections connections;
     private final long seed;
     private final Shape shape;
-private final Optional<ScriptedGroup.Setup> setup;
+    private final Optional<ScriptedGroup.Setup> setup;
     private final Session session;
     private final GroupIdentities identities;
     private final SimMachines machines;
@@ -83,14 +83,16 @@ private final Optional<ScriptedGroup.Setup> setup;
     private final RunLog log = new RunLog(queue::nowMicros);
 
     SimGroup(long seed, Shape shape) {
-this(seed, shape, Optional.empty());}
+        this(seed, shape, Optional.empty());
+    }
 
-/** @param setup without one, the keys and the genesis are generated from the seed */
-SimGroup(long seed, Shape shape, Optional<ScriptedGroup.Setup> setup) {
-this.setup = setup;
+    /** @param setup without one, the keys and the genesis are generated from the seed */
+    SimGroup(long seed, Shape shape, Optional<ScriptedGroup.Setup> setup) {
+        this.setup = setup;
         this.seed = seed;
         this.shape = shape;
-        identities = setup.map(given -> new GroupIdentities(given, shape)).orElseGet(() -> new GroupIdentities(seed, shape));
+        identities =
+                setup.map(given -> new GroupIdentities(given, shape)).orElseGet(() -> new GroupIdentities(seed, shape));
         machines = new SimMachines(this);
         rogueCommands = new RogueCommands(this);
         log.observe(rogueCommands);
@@ -286,9 +288,11 @@ this.setup = setup;
         return replicaRandoms.get(replicaId).nextLong();
     }
 
-    Optional<ScriptedGroup.Setup> setup() {return setup;}
+    Optional<ScriptedGroup.Setup> setup() {
+        return setup;
+    }
 
-Deployment deployment() {
+    Deployment deployment() {
         return shape.deployment();
     }
 
@@ -305,8 +309,10 @@ Deployment deployment() {
         faulty.setByzantine(replicaId);
     }
 
-/** No replica is Byzantine any longer. */
-void clearByzantine() {faulty.clearByzantine();}
+    /** No replica is Byzantine any longer. */
+    void clearByzantine() {
+        faulty.clearByzantine();
+    }
 
     /** The replica counts against f until a new incarnation is a durable member. */
     void setAmnesiac(int replicaId) {
@@ -482,7 +488,8 @@ void clearByzantine() {faulty.clearByzantine();}
     }
 
     BatchExecutor newExecutor(List<Mount> mounts) {
-        BatchExecutor executor = isUpgraded() ? BatchExecutor.upgradable(
+        BatchExecutor executor = isUpgraded()
+                ? BatchExecutor.upgradable(
                         identities.genesis(),
                         identities.envelopes().decided(),
                         mounts,
@@ -494,10 +501,12 @@ void clearByzantine() {faulty.clearByzantine();}
                         mounts,
                         identities.rules(),
                         identities.keys());
-setup.ifPresent(given -> executor.inHistory(identities.historyId()).holding(given.storableMebibytes(), limits -> {}));
-return executor;}
+        setup.ifPresent(
+                given -> executor.inHistory(identities.historyId()).holding(given.storableMebibytes(), limits -> {}));
+        return executor;
+    }
 
-boolean isReplica(int node) {
+    boolean isReplica(int node) {
         return node < shape.replicas();
     }
 

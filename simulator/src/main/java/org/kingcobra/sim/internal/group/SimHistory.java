@@ -87,7 +87,12 @@ public final class SimHistory {
         lacking = 0;
         NodeHost host = new NodeHost(node);
         try {
-            upkeep = new HistoryUpkeep(folder, group.setup().orElseThrow().config(), group.identities().historyId(), host, host);
+            upkeep = new HistoryUpkeep(
+                    folder,
+                    group.setup().orElseThrow().config(),
+                    group.identities().historyId(),
+                    host,
+                    host);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -112,8 +117,10 @@ public final class SimHistory {
 
     /** Whether the archive has the newest checkpoint that was due up to this state. */
     boolean hasCheckpointOf(BatchExecutor state) {
-        return certified >= Math.max(state.newestMembership().configuredAt() - 1,
-                state.sequence() - state.sequence() % state.rules().checkpointInterval());
+        return certified
+                >= Math.max(
+                        state.newestMembership().configuredAt() - 1,
+                        state.sequence() - state.sequence() % state.rules().checkpointInterval());
     }
 
     private final class NodeHost extends Ticker implements HistoryUpkeep.Host {
@@ -171,7 +178,12 @@ public final class SimHistory {
         @Override
         public void holds(long first, long bytes, Usage usage) {
             if (first < firstBatch) {
-                group.violate(new Violation(TRUE_RECORDS, group.nowMicros(), replicaId, first, "it forgets that it has deleted old batches"));
+                group.violate(new Violation(
+                        TRUE_RECORDS,
+                        group.nowMicros(),
+                        replicaId,
+                        first,
+                        "it forgets that it has deleted old batches"));
             }
             firstBatch = first;
         }

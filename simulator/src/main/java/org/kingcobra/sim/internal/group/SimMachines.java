@@ -56,8 +56,11 @@ final class SimMachines {
         group.crash(replicaId);
     }
 
-/** As {@link #switchOff}, and the peers see their links close. */
-void kill(int replicaId) {switchOff(replicaId); signals.closeLinksOf(replicaId);}
+    /** As {@link #switchOff}, and the peers see their links close. */
+    void kill(int replicaId) {
+        switchOff(replicaId);
+        signals.closeLinksOf(replicaId);
+    }
 
     /**
      * Checks {@code voters-are-consistent}: each configuration in a state is proven from the genesis, and no number has

@@ -95,10 +95,10 @@ final class SimReplica {
     private final SimDisk disk;
     private final ReplicaFormat format;
     private Outbox outbox;
-/** The configurations in its {@code group.yaml}. */
-private ConfigurationChain firstChain;
+    /** The configurations in its {@code group.yaml}. */
+    private ConfigurationChain firstChain;
 
-private Optional<SimHistory> history = Optional.empty();
+    private Optional<SimHistory> history = Optional.empty();
     private Optional<ReplicaNode> node = Optional.empty();
 
     private final ClockReporter clockReporter;
@@ -121,7 +121,7 @@ private Optional<SimHistory> history = Optional.empty();
     /** @param disk where its log is */
     SimReplica(SimGroup group, int replicaId, SimDisk disk) {
         this.disk = disk;
-this.firstChain = ConfigurationChain.of(group.identities().genesis());
+        this.firstChain = ConfigurationChain.of(group.identities().genesis());
         this.format = new ReplicaFormat(group, replicaId);
         this.outbox = format::send;
         this.group = group;
@@ -136,16 +136,23 @@ this.firstChain = ConfigurationChain.of(group.identities().genesis());
     }
 
     /** From its next start, the replica knows these configurations and keeps a history. */
-void install(ConfigurationChain chain, SimHistory archive) {firstChain = chain; history = Optional.of(archive);}
+    void install(ConfigurationChain chain, SimHistory archive) {
+        firstChain = chain;
+        history = Optional.of(archive);
+    }
 
-/** The shipped tools expect the chunks of production in the files of a group with a {@code group.yaml}. */
-private TransferSettings transfer() {if (group.setup().isPresent()) {return TransferSettings.DEFAULT;}
-return group.deployment().geography().isNone() ? TRANSFER : DISTANT_TRANSFER;}
+    /** The shipped tools expect the chunks of production in the files of a group with a {@code group.yaml}. */
+    private TransferSettings transfer() {
+        if (group.setup().isPresent()) {
+            return TransferSettings.DEFAULT;
+        }
+        return group.deployment().geography().isNone() ? TRANSFER : DISTANT_TRANSFER;
+    }
 
     private ReplicaConfig config() {
         Replica replica = new Replica(
-                Membership.first(
-                        firstChain, costs.metered(group.identities().keys())).inHistory(group.identities().historyId()),
+                Membership.first(firstChain, costs.metered(group.identities().keys()))
+                        .inHistory(group.identities().historyId()),
                 replicaId,
                 costs.metered(group.identities().replica(replicaId)));
         List<Mount> mounts = group.mounts(replicaId);
@@ -176,7 +183,7 @@ return group.deployment().geography().isNone() ? TRANSFER : DISTANT_TRANSFER;}
 
     /** Ends the process. The replica receives and sends nothing until it starts again. */
     void crash() {
-history.ifPresent(SimHistory::close);
+        history.ifPresent(SimHistory::close);
         node = Optional.empty();
         runs++;
         syncsInInbox = 0;
@@ -217,7 +224,7 @@ history.ifPresent(SimHistory::close);
             wakeAtMicros = Long.MAX_VALUE;
             group.publish(new Started(group.nowMicros(), replicaId, start.get().incarnation()));
             node = Optional.of(new ReplicaNode(config, new Io(), start.get()));
-history.ifPresent(archive -> archive.open(node()));
+            history.ifPresent(archive -> archive.open(node()));
             isTickDue = false;
             highestAccepted = 0;
             replies.restart();
@@ -237,7 +244,8 @@ history.ifPresent(archive -> archive.open(node()));
     ByteString logOwner() {
         return new LogOwner(
                         group.identities().groupId(),
-                        replicaId, group.identities().historyId())
+                        replicaId,
+                        group.identities().historyId())
                 .encode();
     }
 
@@ -430,12 +438,13 @@ history.ifPresent(archive -> archive.open(node()));
     }
 
     /** Answers the authority at once, because a backup blocks while it asks. */
-BackupResponse.Builder answerBackup(BackupRequest request) {
-BackupResponse.Builder response = node().answerBackup(-1, request, clock.nowMicros());
-wakeLater(); // Otherwise the idle time counts as a pause, and renews no quota.
-return response;}
+    BackupResponse.Builder answerBackup(BackupRequest request) {
+        BackupResponse.Builder response = node().answerBackup(-1, request, clock.nowMicros());
+        wakeLater(); // Otherwise the idle time counts as a pause, and renews no quota.
+        return response;
+    }
 
-Optional<ConfigurationChain> configurations() {
+    Optional<ConfigurationChain> configurations() {
         return node.map(ReplicaNode::configurations);
     }
 
@@ -557,17 +566,26 @@ Optional<ConfigurationChain> configurations() {
         }
 
         @Override
-public void chained(Message.Decided decided, Digest previousHead, Execution execution) {
-if (isAlive()) {history.ifPresent(archive -> archive.append(decided, previousHead, execution));}}
+        public void chained(Message.Decided decided, Digest previousHead, Execution execution) {
+            if (isAlive()) {
+                history.ifPresent(archive -> archive.append(decided, previousHead, execution));
+            }
+        }
 
-@Override
-public void certified(Snapshot snapshot) {
-if (isAlive()) {history.ifPresent(archive -> archive.certify(snapshot, node().configurations()));}}
+        @Override
+        public void certified(Snapshot snapshot) {
+            if (isAlive()) {
+                history.ifPresent(archive -> archive.certify(snapshot, node().configurations()));
+            }
+        }
 
-@Override
-public boolean writeHistory() {return history.isEmpty() || (isAlive() && history.get().upkeep().writer().write());}
+        @Override
+        public boolean writeHistory() {
+            return history.isEmpty()
+                    || (isAlive() && history.get().upkeep().writer().write());
+        }
 
-@Override
+        @Override
         public void lacksBatch(long sequence) {
             order().filter(order -> isAlive() && !group.isByzantine(replicaId))
                     .flatMap(order -> catchUp.objection(

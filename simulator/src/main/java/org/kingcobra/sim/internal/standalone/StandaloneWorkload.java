@@ -66,15 +66,17 @@ public interface StandaloneWorkload {
     String unit();
 
     /** Adds the generated faults to a scenario, if the workload takes a fault plan. */
-default Scenario withFaults(Scenario scenario) {return scenario;}
+    default Scenario withFaults(Scenario scenario) {
+        return scenario;
+    }
 
-/**
- * Checks the single faults of a workload that takes a fault plan.
- *
- * @throws IllegalArgumentException if a run would leave one out
- */
-default void checkPlan(Scenario scenario) {}
+    /**
+     * Checks the single faults of a workload that takes a fault plan.
+     *
+     * @throws IllegalArgumentException if a run would leave one out
+     */
+    default void checkPlan(Scenario scenario) {}
 
-/** Runs a scenario to its end, or to its first violation. */
+    /** Runs a scenario to its end, or to its first violation. */
     SimReport run(Scenario scenario);
 }

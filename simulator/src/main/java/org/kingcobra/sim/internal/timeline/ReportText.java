@@ -81,7 +81,9 @@ public final class ReportText {
         violations(scenario.replicas());
         Optional<StandaloneWorkload> standalone = StandaloneWorkload.named(scenario.workload());
         if (standalone.isPresent()) {
-if (!scenario.plan().faults().isEmpty()) {faults();}
+            if (!scenario.plan().faults().isEmpty()) {
+                faults();
+            }
             return lines.add("ran: " + report.events() + " " + standalone.get().unit() + " of workload "
                             + scenario.workload() + ", which draws its own group and faults")
                     .build();

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
@@ -55,22 +56,42 @@ final class Adversary {
         SortedSet<FaultKind> kinds = new TreeSet<>(drawn.enabled());
         kinds.addAll(List.of(FaultKind.BYZANTINE, FaultKind.DISK));
         kinds.remove(FaultKind.CLIENT);
-        Swarm swarm = new Swarm(founders + 1, 0, 0, kinds, drawn.incidents(), PLAN_MICROS, OrderSettings.DEFAULT, drawn.links());
-        return scenario.healingAt(PLAN_MICROS).with(new FaultPlan(PlanGenerator.generate(random, swarm).faults().stream()
-                .filter(FaultEpisodes::supports)
-                .filter(fault -> !(fault instanceof Fault.Byzantine byzantine && byzantine.replicaId() == founders))
-                .toList()));
+        Swarm swarm = new Swarm(
+                founders + 1, 0, 0, kinds, drawn.incidents(), PLAN_MICROS, OrderSettings.DEFAULT, drawn.links());
+        return scenario.healingAt(PLAN_MICROS)
+                .with(new FaultPlan(PlanGenerator.generate(random, swarm).faults().stream()
+                        .map(fault -> ofFounder(fault, founders))
+                        .filter(FaultEpisodes::supports)
+                        .toList()));
+    }
+
+    /** Moves misbehavior to a founder, and replaces an unsupported kind, so that each plan has some. */
+    private static Fault ofFounder(Fault fault, int founders) {
+        if (fault instanceof Fault.Byzantine byzantine) {
+            return new Fault.Byzantine(
+                    byzantine.replicaId() % founders,
+                    fault.during(),
+                    FaultEpisodes.supports(fault) ? byzantine.behaviour() : Behaviour.EQUIVOCATOR);
+        }
+        return fault instanceof Fault.Twins twins
+                ? new Fault.Byzantine(twins.replicaId() % founders, fault.during(), Behaviour.DOUBLE_VOTER)
+                : fault;
     }
 
     void beginEpisode(List<ScriptedReplica> present) {
         voters.addAll(present);
         Map<Integer, ScriptedReplica> hostile = new TreeMap<>();
-        parties.forEach((position, party) -> present.stream().filter(voter -> voter.party.equals(party)).forEach(voter -> hostile.put(position, voter)));
+        parties.forEach((position, party) -> present.stream()
+                .filter(voter -> voter.party.equals(party))
+                .forEach(voter -> hostile.put(position, voter)));
         faults.begin(hostile);
     }
 
     /** Whether a planned fault may have made the convicted key misbehave. */
     boolean explains(Conviction conviction) {
-        return voters.stream().anyMatch(voter -> !voter.isAccountable() && voter.key.id().equals(conviction.key()) && voter.party.equals(conviction.party()));
+        return voters.stream()
+                .anyMatch(voter -> !voter.isAccountable()
+                        && voter.key.id().equals(conviction.key())
+                        && voter.party.equals(conviction.party()));
     }
 }

@@ -54,14 +54,14 @@ final class BackupChecks {
     private final GroupDriver group;
     private final RandomStream random;
     private final List<Mount> mounts;
-/** No copy may know less. A standby can replace a Byzantine voter while a backup is taken. */
-private final long firstConfiguration;
+    /** No copy may know less. A standby can replace a Byzantine voter while a backup is taken. */
+    private final long firstConfiguration;
 
     BackupChecks(GroupDriver group) {
         this.group = group;
         this.mounts = group.oracle.release(Factoring.NEWEST);
         this.random = group.random;
-this.firstConfiguration = group.configuration().number();
+        this.firstConfiguration = group.configuration().number();
     }
 
     /** The replicas as donors. The hostile one seems the fastest, so a backup asks it often. */
@@ -75,7 +75,8 @@ this.firstConfiguration = group.configuration().number();
 
         @Override
         public CompletableFuture<BackupResponse> ask(int replica, BackupRequest.Builder request) {
-            if (unreachable.contains(replica) || group.machine(replica).filter(ScriptedReplica::isRunning).isEmpty()) {
+            if (unreachable.contains(replica)
+                    || group.machine(replica).filter(ScriptedReplica::isRunning).isEmpty()) {
                 return CompletableFuture.failedFuture(new IOException("no link"));
             }
             ScriptedReplica donor = group.machine(replica).orElseThrow();
@@ -108,14 +109,16 @@ this.firstConfiguration = group.configuration().number();
     Path takeBackup(Identity operator) throws IOException, InterruptedException, MalformedStateException {
         Path file = group.newPath();
         boolean isQuiet = random.below(2) == 0;
-if (!isQuiet) {group.beginFaults();}
-group.call(operator, STAMPS);
+        if (!isQuiet) {
+            group.beginFaults();
+        }
+        group.call(operator, STAMPS);
         if (isQuiet) {
             group.awaitRest();
         }
         long answered = group.oracle.reference().sequence();
         Backups.Backup backup = take(file);
-group.awaitRest();
+        group.awaitRest();
         Breach.unless(
                 backup.sequence() >= answered && backup.bytes() == Files.size(file),
                 TRUE_RECORDS,
@@ -144,15 +147,24 @@ group.awaitRest();
     }
 
     private Backups.Backup take(Path file) throws IOException, InterruptedException {
-return new BackupTaker(GroupRecord.of(group.founding()), Optional.of(group.historyId()).filter(unused -> random.below(2) == 0), new SimDonors(Set.of()), Long.MAX_VALUE).take(file, Duration.ofMinutes(20));}
+        return new BackupTaker(
+                        GroupRecord.of(group.founding()),
+                        Optional.of(group.historyId()).filter(unused -> random.below(2) == 0),
+                        new SimDonors(Set.of()),
+                        Long.MAX_VALUE)
+                .take(file, Duration.ofMinutes(20));
+    }
 
-/** A backup of the newest checkpoint, from which a hostile party has removed all batches. */
-Path takeCutBackup() throws IOException, InterruptedException {
-Path file = group.newPath();
-take(file);
-return Files.write(file, Forger.cutBackup(ByteString.copyFrom(Files.readAllBytes(file))).toByteArray());}
+    /** A backup of the newest checkpoint, from which a hostile party has removed all batches. */
+    Path takeCutBackup() throws IOException, InterruptedException {
+        Path file = group.newPath();
+        take(file);
+        return Files.write(
+                file,
+                Forger.cutBackup(ByteString.copyFrom(Files.readAllBytes(file))).toByteArray());
+    }
 
-private void requireNoBackup(Path file, Set<Integer> unreachable, String when)
+    private void requireNoBackup(Path file, Set<Integer> unreachable, String when)
             throws IOException, InterruptedException {
         Set<Path> before = Set.copyOf(MoreFiles.listFiles(group.founding().keyFolder()));
         try {
@@ -210,12 +222,13 @@ private void requireNoBackup(Path file, Set<Integer> unreachable, String when)
                         List.of(source), Optional.of(GroupRecord.of(group.founding())), Optional.of(group.historyId()));
 
         StoredGroup.Restored restored = stored.restore(mounts);
-Configuration newest = stored.group().chain().newest();
+        Configuration newest = stored.group().chain().newest();
         Breach.unless(
                 StoredGroup.isAt(source)
                         && restored.historyId().equals(group.historyId())
                         && stored.group().services().equals(GroupRecord.servicesOf(mounts))
-                        && newest.number() >= firstConfiguration && group.config().chain().numbered(newest.number()).equals(Optional.of(newest)),
+                        && newest.number() >= firstConfiguration
+                        && group.config().chain().numbered(newest.number()).equals(Optional.of(newest)),
                 TRUE_RECORDS,
                 "a copy of the group describes it falsely");
         Breach.unless(

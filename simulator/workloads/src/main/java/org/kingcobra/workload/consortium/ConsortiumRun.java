@@ -89,19 +89,22 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     final ConsortiumOracle oracle;
-final Adversary adversary;
+    final Adversary adversary;
 
     /** The events so far, for the report. */
     final List<String> story = new ArrayList<>();
 
     private final RandomStream random;
+    /** A stream of its own, so that a run keeps its milestones while its faults shrink. */
+    private final RandomStream milestones;
+
     private final DailyBusiness business;
     private final Recoveries recoveries;
     private final DecisionChecks decisions;
     private final SettingChecks settings;
     private final ErasureChecks erasure;
     /** The party of each key that has signed a false answer. */
-private final Map<ClientId, String> convicted = new TreeMap<>();
+    private final Map<ClientId, String> convicted = new TreeMap<>();
 
     private final int rounds;
     private final int keysPerParty;
@@ -110,10 +113,11 @@ private final Map<ClientId, String> convicted = new TreeMap<>();
     private int release = 1;
 
     /** The scenario's operations per client are the most rounds of business between two events. */
-ConsortiumRun(Scenario scenario, int parties, Path folder, SimReport.Marks marks) {
-long seed = scenario.seed();
-rounds = scenario.load().operationsPerClient();
+    ConsortiumRun(Scenario scenario, int parties, Path folder, SimReport.Marks marks) {
+        long seed = scenario.seed();
+        rounds = scenario.load().operationsPerClient();
         random = RandomStream.named(seed, "consortium");
+        milestones = RandomStream.named(seed, "milestones");
         Cards cards = new Cards(random);
         List<String> names = FOUNDERS.subList(0, parties);
         adversary = new Adversary(scenario, names, RandomStream.named(seed, "hostile"));
@@ -153,17 +157,20 @@ rounds = scenario.load().operationsPerClient();
     void live() throws IOException, InterruptedException, MalformedStateException {
         found();
         List<Milestone> left = new ArrayList<>(List.of(Milestone.values()));
-        left.removeIf(each -> random.below(100) >= each.percent);
+        left.removeIf(each -> milestones.below(100) >= each.percent);
 
         while (!left.isEmpty()) {
-            tradeUnderFaults(); Milestone next = left.remove(random.below(left.size()));
+            tradeUnderFaults();
+            Milestone next = left.remove(milestones.below(left.size()));
             tell(Ascii.toLowerCase(next.name()).replace('_', ' '));
             reach(next);
             awaitRest();
         }
-        do {tradeUnderFaults();} while (!adversary.faults.isPlayed());
-checkConvictions();
-commerce.ifPresent(Commerce::close);
+        do {
+            tradeUnderFaults();
+        } while (!adversary.faults.isPlayed());
+        checkConvictions();
+        commerce.ifPresent(Commerce::close);
         decisions.check(group);
         settings.check(group);
         erasure.check(group);
@@ -182,7 +189,7 @@ commerce.ifPresent(Commerce::close);
                     .findFirst()
                     .orElseGet(() -> random.pick(group.voters())));
         }
-group.pass(0); // It reports a violation of the last step.
+        group.pass(0); // It reports a violation of the last step.
     }
 
     /**
@@ -220,12 +227,18 @@ group.pass(0); // It reports a violation of the last step.
     }
 
     private void checkConvictions() {
-Map<ClientId, String> missing = new TreeMap<>(convicted);
-for (Conviction each : oracle.reference().faultRecord().convictions()) {
-Breach.unless(missing.remove(each.key(), each.party()) || adversary.explains(each), NO_FALSE_CONVICTION, "the record has %s", each);}
-Breach.unless(missing.isEmpty(), NO_FALSE_CONVICTION, "the record does not convict %s", missing);}
+        Map<ClientId, String> missing = new TreeMap<>(convicted);
+        for (Conviction each : oracle.reference().faultRecord().convictions()) {
+            Breach.unless(
+                    missing.remove(each.key(), each.party()) || adversary.explains(each),
+                    NO_FALSE_CONVICTION,
+                    "the record has %s",
+                    each);
+        }
+        Breach.unless(missing.isEmpty(), NO_FALSE_CONVICTION, "the record does not convict %s", missing);
+    }
 
-private HistoryChecks histories() {
+    private HistoryChecks histories() {
         return new HistoryChecks(group, recoveries.lostHistories);
     }
 
@@ -240,7 +253,10 @@ private HistoryChecks histories() {
         histories.awaitComplete();
         long expiring = oracle.reference().sequence();
         boolean isByAge = random.below(2) == 0;
-        machine.history.setRetention(isByAge ? ReplicaOptions.DEFAULT.withHistoryMaxAge(Duration.ofSeconds(1)) : ReplicaOptions.DEFAULT.withHistoryMaxBytes(16 << 10));
+        machine.history.setRetention(
+                isByAge
+                        ? ReplicaOptions.DEFAULT.withHistoryMaxAge(Duration.ofSeconds(1))
+                        : ReplicaOptions.DEFAULT.withHistoryMaxBytes(16 << 10));
         machine.crash();
         machine.start();
         for (int checkpoints = 0; machine.history.firstBatch() <= expiring; checkpoints++) {
@@ -279,13 +295,24 @@ private HistoryChecks histories() {
     }
 
     private void trade() {
-for (int round = random.below(rounds + 1); round < rounds; round++) {round();}}
+        for (int round = random.below(rounds + 1); round < rounds; round++) {
+            round();
+        }
+    }
 
-private void round() {business.round(group); commerce.ifPresent(Commerce::round);}
+    private void round() {
+        business.round(group);
+        commerce.ifPresent(Commerce::round);
+    }
 
-/** Each round has its own episode, so that each fault of the plan meets a busy group. */
-private void tradeUnderFaults() {
-for (int left = Math.max(1, random.below(rounds + 1)); left > 0; left--) {group.beginFaults(); round(); group.awaitRest();}}
+    /** Each round has its own episode, so that each fault of the plan meets a busy group. */
+    private void tradeUnderFaults() {
+        for (int left = Math.max(1, random.below(rounds + 1)); left > 0; left--) {
+            group.beginFaults();
+            round();
+            group.awaitRest();
+        }
+    }
 
     private void awaitRest() throws IOException, InterruptedException {
         group.awaitRest();
@@ -415,7 +442,8 @@ for (int left = Math.max(1, random.below(rounds + 1)); left > 0; left--) {group.
         } else {
             histories.damage(machine.history.folder());
         }
-        machine.start(found); group.awaitRejoin(machine::hasJoined);
+        machine.start(found);
+        group.awaitRejoin(machine::hasJoined);
     }
 
     private void partition() {
@@ -456,7 +484,8 @@ for (int left = Math.max(1, random.below(rounds + 1)); left > 0; left--) {group.
                 .toList();
         for (String party : hostile) {
             changes().addStandby(random.below(2) == 0 ? party : random.pick(business.honestParties(group)));
-            convicted.put(group.voterOf(party).key.id(), party); changes().convict(party);
+            convicted.put(group.voterOf(party).key.id(), party);
+            changes().convict(party);
         }
     }
 
@@ -474,7 +503,7 @@ for (int left = Math.max(1, random.below(rounds + 1)); left > 0; left--) {group.
     }
 
     /** A newcomer joins, so that f stays. Then a hostile party must leave, and its storage is freed. */
-private void expel() throws IOException, InterruptedException, MalformedStateException {
+    private void expel() throws IOException, InterruptedException, MalformedStateException {
         ScriptedReplica old = group.voterOf(random.pick(group.forger.parties));
         SweepChecks sweep = new SweepChecks(business, old.party);
         sweep.store(group);

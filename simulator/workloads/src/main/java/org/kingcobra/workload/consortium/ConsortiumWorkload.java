@@ -54,20 +54,34 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
         return "answers";
     }
 
-    private static int parties(Scenario scenario) {return scenario.replicas() >= 7 || RandomStream.named(scenario.seed(), "parties").below(6) == 0 ? 7 : 4;}
+    private static int parties(Scenario scenario) {
+        return scenario.replicas() >= 7
+                        || RandomStream.named(scenario.seed(), "parties").below(6) == 0
+                ? 7
+                : 4;
+    }
 
-@Override
-public Scenario withFaults(Scenario scenario) {return Adversary.withFaults(scenario, parties(scenario));}
+    @Override
+    public Scenario withFaults(Scenario scenario) {
+        return Adversary.withFaults(scenario, parties(scenario));
+    }
 
-@Override
-public void checkPlan(Scenario scenario) {
-checkArgument(!scenario.beyondBudget(), "the workload consortium cannot have more than f faulty replicas: write 'within'");
-for (Fault fault : scenario.plan().faults()) {
-checkArgument(FaultEpisodes.supports(fault), "the workload consortium cannot inject %s: remove that fault, or choose another workload", fault);}}
+    @Override
+    public void checkPlan(Scenario scenario) {
+        checkArgument(
+                !scenario.beyondBudget(),
+                "the workload consortium cannot have more than f faulty replicas: write 'within'");
+        for (Fault fault : scenario.plan().faults()) {
+            checkArgument(
+                    FaultEpisodes.supports(fault),
+                    "the workload consortium cannot inject %s: remove that fault, or choose another workload",
+                    fault);
+        }
+    }
 
-@Override
+    @Override
     public SimReport run(Scenario scenario) {
-checkPlan(scenario);
+        checkPlan(scenario);
         try {
             Path folder = newFolder();
             try {
@@ -94,8 +108,7 @@ checkPlan(scenario);
 
     private static SimReport runIn(Path folder, Scenario scenario) throws InterruptedException {
         SimReport.Marks marks = new SimReport.Marks();
-        try (ConsortiumRun consortium =
-                new ConsortiumRun(scenario, parties(scenario), folder, marks)) {
+        try (ConsortiumRun consortium = new ConsortiumRun(scenario, parties(scenario), folder, marks)) {
             List<Violation> violations = firstBreach(consortium).stream()
                     .map(breach -> new Violation(
                             breach.invariant,
@@ -110,7 +123,8 @@ checkPlan(scenario);
                     violations,
                     consortium.oracle.reference().chainHead(),
                     marks,
-                    consortium.adversary.faults.counts(), consortium.adversary.faults.behaviours(),
+                    consortium.adversary.faults.counts(),
+                    consortium.adversary.faults.behaviours(),
                     consortium.nowMicros(),
                     consortium.oracle.answers());
         }

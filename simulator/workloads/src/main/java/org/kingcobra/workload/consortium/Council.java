@@ -107,55 +107,54 @@ record Council(GroupDriver group, DailyBusiness business) {
         return recorded.proposal().orElseThrow(() -> new Breach(CORE_RULES, "an early approval gets " + recorded));
     }
 
-/** Lets shipped code such as {@code GroupAuthority} call the simulated group. It orders each request, and waits in virtual time. */
-private record BlockingClient(GroupDriver group, Identity key) implements Client {
-    @Override
-    public ClientId id() {
-        return key.id();
-    }
+    /** Lets shipped code such as {@code GroupAuthority} call the simulated group. It orders each request, and waits in virtual time. */
+    private record BlockingClient(GroupDriver group, Identity key) implements Client {
+        @Override
+        public ClientId id() {
+            return key.id();
+        }
 
-    @Override
-    public Digest groupId() {
-        return group.id();
-    }
+        @Override
+        public Digest groupId() {
+            return group.id();
+        }
 
-    @Override
-    public Reply execute(int service, ByteString payload) {
-        Reply reply = group.call(key, new RequestedOperation(service, payload));
-        // The caller would poll in real time, although each milestone has awaited the end of its change.
-        Breach.unless(!reply.is(CoreStatus.RECONFIGURATION_UNDER_WAY), LIVENESS, "an earlier change never ends");
-        return reply;
-    }
+        @Override
+        public Reply execute(int service, ByteString payload) {
+            Reply reply = group.call(key, new RequestedOperation(service, payload));
+            // The caller would poll in real time, although each milestone has awaited the end of its change.
+            Breach.unless(!reply.is(CoreStatus.RECONFIGURATION_UNDER_WAY), LIVENESS, "an earlier change never ends");
+            return reply;
+        }
 
-    @Override
-    public CompletableFuture<Reply> submit(int service, ByteString payload) {
-        return CompletableFuture.completedFuture(execute(service, payload));
-    }
+        @Override
+        public CompletableFuture<Reply> submit(int service, ByteString payload) {
+            return CompletableFuture.completedFuture(execute(service, payload));
+        }
 
-    @Override
-    public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-        return submit(service, query);
-    }
+        @Override
+        public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+            return submit(service, query);
+        }
 
-    @Override
-    public CompletableFuture<Reply> retry(OperationId operation) {
-        throw new UnsupportedOperationException("each call has an outcome");
-    }
+        @Override
+        public CompletableFuture<Reply> retry(OperationId operation) {
+            throw new UnsupportedOperationException("each call has an outcome");
+        }
 
-    @Override
-    public Client.Subscription subscribe(String topic, Consumer<Client.TopicEvent> listener) {
-        throw new UnsupportedOperationException("the oracle checks the events");
-    }
+        @Override
+        public Client.Subscription subscribe(String topic, Consumer<Client.TopicEvent> listener) {
+            throw new UnsupportedOperationException("the oracle checks the events");
+        }
 
-    @Override
-    public List<ReplicaFault> faults() {
-        return List.of();
-    }
+        @Override
+        public List<ReplicaFault> faults() {
+            return List.of();
+        }
 
-    @Override
-    public void close() {
-        // It holds nothing.
+        @Override
+        public void close() {
+            // It holds nothing.
+        }
     }
-}
-
 }

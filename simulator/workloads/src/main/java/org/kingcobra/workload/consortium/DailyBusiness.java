@@ -218,8 +218,9 @@ final class DailyBusiness {
 
     /** A reader chooses its replica, so a read must leave no trace there. */
     private void read(GroupDriver group) {
-        List<ScriptedReplica> current =
-                group.machines.stream().filter(machine -> machine.isAt(oracle.reference().sequence())).toList();
+        List<ScriptedReplica> current = group.machines.stream()
+                .filter(machine -> machine.isAt(oracle.reference().sequence()))
+                .toList();
         for (int i = 0; i < READS && !current.isEmpty(); i++) {
             BatchExecutor state = random.pick(current).state();
             Identity reader = anybody();

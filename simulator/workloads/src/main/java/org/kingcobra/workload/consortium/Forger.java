@@ -424,14 +424,16 @@ final class Forger {
     }
 
     /** A valid backup that has only the checkpoint of this one. */
-static ByteString cutBackup(ByteString file) throws InvalidProtocolBufferException {
-ListMultimap<Byte, ByteString> entries = entriesOf(file);
-entries.removeAll(DECISION);
-BackupHeaderProto header = BackupHeaderProto.parseFrom(entries.get(HEADER).get(0));
-entries.get(HEADER).set(0, header.toBuilder().clearHeads().build().toByteString());
-return withEntries(file, entries);}
+    static ByteString cutBackup(ByteString file) throws InvalidProtocolBufferException {
+        ListMultimap<Byte, ByteString> entries = entriesOf(file);
+        entries.removeAll(DECISION);
+        BackupHeaderProto header =
+                BackupHeaderProto.parseFrom(entries.get(HEADER).get(0));
+        entries.get(HEADER).set(0, header.toBuilder().clearHeads().build().toByteString());
+        return withEntries(file, entries);
+    }
 
-private static ByteString firstLine(ByteString file) {
+    private static ByteString firstLine(ByteString file) {
         return file.substring(0, Bytes.indexOf(file.toByteArray(), (byte) '\n') + 1);
     }
 

@@ -50,7 +50,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
 
     private static final long STEP_MICROS = 10_000;
     private static final int PARTITION_MICROS_MAX = 3_000_000;
-private static final long RETRY_MICROS = 200_000;
+    private static final long RETRY_MICROS = 200_000;
     private static final long DEADLINE_MICROS = 300_000_000;
 
     final ScriptedGroup cluster;
@@ -67,9 +67,9 @@ private static final long RETRY_MICROS = 200_000;
     final List<ScriptedReplica> machines = new ArrayList<>();
 
     private final GroupConfig founding;
-private BiConsumer<ScriptedReplica, Execution> listener = (machine, batch) -> {};
-private List<String> silent = List.of();
-private long silentAfterBatch;
+    private BiConsumer<ScriptedReplica, Execution> listener = (machine, batch) -> {};
+    private List<String> silent = List.of();
+    private long silentAfterBatch;
 
     /** @param founding its key folder takes all files of this group */
     GroupDriver(GroupConfig founding, Adversary adversary, Cards cards, ConsortiumOracle oracle, RandomStream random) {
@@ -80,7 +80,11 @@ private long silentAfterBatch;
         this.oracle = oracle;
         this.random = random;
         this.forger = new Forger(this, List.copyOf(adversary.parties.values()));
-this.cluster = new ScriptedGroup(random.nextLong(), new ScriptedGroup.Setup(founding, keys, SettingChecks.STORABLE_MEBIBYTES), this, adversary.faults);
+        this.cluster = new ScriptedGroup(
+                random.nextLong(),
+                new ScriptedGroup.Setup(founding, keys, SettingChecks.STORABLE_MEBIBYTES),
+                this,
+                adversary.faults);
     }
 
     Digest id() {
@@ -143,9 +147,9 @@ this.cluster = new ScriptedGroup(random.nextLong(), new ScriptedGroup.Setup(foun
             removeMachines(each -> each.replicaId == id && !each.key.id().equals(member.key()));
             if (machine(id).isEmpty()) {
                 Cards.Holder holder = cards.holderOf(member.key());
-ScriptedReplica machine = cluster.add(chain, holder.party(), holder.key(), newPath());
-machine.install(oracle.release(Math.max(1, oracle.version())));
-added.add(machine);
+                ScriptedReplica machine = cluster.add(chain, holder.party(), holder.key(), newPath());
+                machine.install(oracle.release(Math.max(1, oracle.version())));
+                added.add(machine);
             }
         });
         machines.addAll(added);
@@ -158,38 +162,58 @@ added.add(machine);
     }
 
     /** Sets the listener that gets each batch of each replica. */
-void onExecuted(BiConsumer<ScriptedReplica, Execution> other) {listener = other;}
+    void onExecuted(BiConsumer<ScriptedReplica, Execution> other) {
+        listener = other;
+    }
 
-@Override
-public void checkExecuted(ScriptedReplica machine, DecidedBatch batch, Execution execution) {
-oracle.executed("the replica of " + machine.party, batch, execution, cluster::read);
-cards.checkVotes(configuration());
-listener.accept(machine, execution);}
+    @Override
+    public void checkExecuted(ScriptedReplica machine, DecidedBatch batch, Execution execution) {
+        oracle.executed("the replica of " + machine.party, batch, execution, cluster::read);
+        cards.checkVotes(configuration());
+        listener.accept(machine, execution);
+    }
 
-@Override
-public void checkRestored(ScriptedReplica machine) {
-oracle.checkState(machine.state(), AGREEMENT, "the transferred state of " + machine.party);}
+    @Override
+    public void checkRestored(ScriptedReplica machine) {
+        oracle.checkState(machine.state(), AGREEMENT, "the transferred state of " + machine.party);
+    }
 
-@Override
-public boolean isHostile(String party) {return forger.parties.contains(party);}
+    @Override
+    public boolean isHostile(String party) {
+        return forger.parties.contains(party);
+    }
 
-@Override
-public Future<ByteString> forgeHistory(ByteString batches) {return forger.historyResponse(batches);}
+    @Override
+    public Future<ByteString> forgeHistory(ByteString batches) {
+        return forger.historyResponse(batches);
+    }
 
-@Override
-public boolean isSilent(String party) {return silent.contains(party) && oracle.reference().sequence() >= silentAfterBatch;}
+    @Override
+    public boolean isSilent(String party) {
+        return silent.contains(party) && oracle.reference().sequence() >= silentAfterBatch;
+    }
 
-/** The parties fall silent as soon as any replica has executed so many further batches. They keep listening. */
-void silence(List<String> parties, int batches) {silent = parties; silentAfterBatch = oracle.reference().sequence() + batches;}
+    /** The parties fall silent as soon as any replica has executed so many further batches. They keep listening. */
+    void silence(List<String> parties, int batches) {
+        silent = parties;
+        silentAfterBatch = oracle.reference().sequence() + batches;
+    }
 
-/** Soon splits the replicas into two random sides for a random time. Often neither side has a quorum. */
-void partition() {
-Map<Integer, List<Integer>> sides = IntStream.rangeClosed(0, freeReplicaId()).boxed().collect(Collectors.groupingBy(id -> random.below(2), TreeMap::new, Collectors.toList()));
-long fromMicros = random.below(5_000);
-adversary.faults.inject(new Fault.Partition(new TimeSpan(fromMicros, fromMicros + random.below(PARTITION_MICROS_MAX)), List.copyOf(sides.values())));}
+    /** Soon splits the replicas into two random sides for a random time. Often neither side has a quorum. */
+    void partition() {
+        Map<Integer, List<Integer>> sides = IntStream.rangeClosed(0, freeReplicaId())
+                .boxed()
+                .collect(Collectors.groupingBy(id -> random.below(2), TreeMap::new, Collectors.toList()));
+        long fromMicros = random.below(5_000);
+        adversary.faults.inject(new Fault.Partition(
+                new TimeSpan(fromMicros, fromMicros + random.below(PARTITION_MICROS_MAX)),
+                List.copyOf(sides.values())));
+    }
 
-/** Injects the next planned faults, until {@link #awaitRest}. The hostile parties may use the whole budget, so no voter may be down. */
-void beginFaults() {adversary.beginEpisode(voters());}
+    /** Injects the next planned faults, until {@link #awaitRest}. The hostile parties may use the whole budget, so no voter may be down. */
+    void beginFaults() {
+        adversary.beginEpisode(voters());
+    }
 
     /** The next envelope of a key that has none in flight. */
     Envelope sign(Identity key, List<RequestedOperation> operations) {
@@ -201,8 +225,6 @@ void beginFaults() {adversary.beginEpisode(voters());}
                 .at(oracle.reference().agreedTimeMicros())
                 .sign(number, number, operations));
     }
-
-    
 
     /** Sends envelopes until the group has executed them. */
     void order(List<Envelope> some) {
@@ -249,29 +271,39 @@ void beginFaults() {adversary.beginEpisode(voters());}
     }
 
     /**
- * Ends all faults. Waits until all members have joined and have the newest batch, and until no change is under way.
- * Then it switches the former members off.
- */
-void awaitRest() {
-Predicate<ScriptedReplica> hasLeft = machine -> configuration().replicaIdOf(machine.key.id()) < 0;
-boolean wasEpisode = adversary.faults.isRunning();
-silent = List.of();
-adversary.faults.end();
-if (wasEpisode) {
-pass(RETRY_MICROS); // The replicas submit their last accusations.
-awaitRejoin(() -> machines.stream().allMatch(hasLeft.or(ScriptedReplica::hasJoined)));
-}
-await("all replicas to converge", () -> oracle.reference().nextMembership().isEmpty() && machines.stream().allMatch(hasLeft.or(this::isAtRest)), () -> {});
-removeMachines(hasLeft);
-pass(0);}
+     * Ends all faults. Waits until all members have joined and have the newest batch, and until no change is under way.
+     * Then it switches the former members off.
+     */
+    void awaitRest() {
+        Predicate<ScriptedReplica> hasLeft = machine -> configuration().replicaIdOf(machine.key.id()) < 0;
+        boolean wasEpisode = adversary.faults.isRunning();
+        silent = List.of();
+        adversary.faults.end();
+        if (wasEpisode) {
+            pass(RETRY_MICROS); // The replicas submit their last accusations.
+            awaitRejoin(() -> machines.stream().allMatch(hasLeft.or(ScriptedReplica::hasJoined)));
+        }
+        await(
+                "all replicas to converge",
+                () -> oracle.reference().nextMembership().isEmpty()
+                        && machines.stream().allMatch(hasLeft.or(this::isAtRest)),
+                () -> {});
+        removeMachines(hasLeft);
+        pass(0);
+    }
 
-private boolean isAtRest(ScriptedReplica machine) {
-BatchExecutor state = oracle.reference();
-return machine.restsAt(state.sequence()) && state.rankToTakeOver(machine.key.id()).isEmpty() && state.toEndorse(machine.key.id()).isEmpty()
-&& (!machine.isVoting() || state.toConfirm(machine.key.id()).isEmpty());}
+    private boolean isAtRest(ScriptedReplica machine) {
+        BatchExecutor state = oracle.reference();
+        return machine.restsAt(state.sequence())
+                && state.rankToTakeOver(machine.key.id()).isEmpty()
+                && state.toEndorse(machine.key.id()).isEmpty()
+                && (!machine.isVoting() || state.toConfirm(machine.key.id()).isEmpty());
+    }
 
-/** A replica may rejoin only once in some batches, so the clocks keep the group busy. */
-void awaitRejoin(BooleanSupplier hasJoined) {await("a replica to rejoin", hasJoined, () -> advanceClocks(1));}
+    /** A replica may rejoin only once in some batches, so the clocks keep the group busy. */
+    void awaitRejoin(BooleanSupplier hasJoined) {
+        await("a replica to rejoin", hasJoined, () -> advanceClocks(1));
+    }
 
     /** Checks {@code liveness}: runs until a condition holds, and repeats an action meanwhile. */
     void await(String what, BooleanSupplier isDone, Runnable retry) {
@@ -286,7 +318,9 @@ void awaitRejoin(BooleanSupplier hasJoined) {await("a replica to rejoin", hasJoi
     }
 
     void pass(long micros) {
-        cluster.pass(micros).ifPresent(violation -> {throw new Breach(violation.invariant(), "replica " + violation.node() + ": " + violation.what());});
+        cluster.pass(micros).ifPresent(violation -> {
+            throw new Breach(violation.invariant(), "replica " + violation.node() + ": " + violation.what());
+        });
     }
 
     @Override

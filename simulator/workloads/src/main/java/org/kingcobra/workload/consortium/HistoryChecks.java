@@ -189,8 +189,11 @@ final class HistoryChecks {
                 .setSequence(batch.sequence())
                 .setChainHead(batch.chainHead().bytes());
         Breach.unless(
-                machine.history.attest(head.build()).equals(machine.sign(batch, 0).getSignature())
-                        && machine.history.attest(head.setSequence(batch.sequence() - 1).build())
+                machine.history
+                                .attest(head.build())
+                                .equals(machine.sign(batch, 0).getSignature())
+                        && machine.history
+                                .attest(head.setSequence(batch.sequence() - 1).build())
                                 .isEmpty(),
                 TRUE_RECORDS,
                 "a replica signs batch %s wrongly for an old receipt",

@@ -259,8 +259,10 @@ final class PartyChanges {
     /** Starts a new replica. A client keeps calling until that replica votes, and once more afterwards. */
     private void awaitVote(ClientId key, Runnable meanwhile) {
         boolean isBudgetFree = group.machines.stream().allMatch(ScriptedReplica::isRunning);
-ScriptedReplica successor = start(key);
-if (isBudgetFree) {group.beginFaults();}
+        ScriptedReplica successor = start(key);
+        if (isBudgetFree) {
+            group.beginFaults();
+        }
         group.await(
                 "the new replica of " + successor.party + " to vote",
                 () -> successor.isVoting()

@@ -61,11 +61,11 @@ final class Recoveries {
         }
         Path history = random.pick(lost.machines).history.folder();
         lostHistories.add(history);
-List<Path> later = random.below(3) == 0 ? List.of(history) : List.of();
-// Its checkpoint may be newer than that of the source, but must not displace the history's batches.
-List<Path> cut = later.isEmpty() ? List.of() : List.of(backups.takeCutBackup());
+        List<Path> later = random.below(3) == 0 ? List.of(history) : List.of();
+        // Its checkpoint may be newer than that of the source, but must not displace the history's batches.
+        List<Path> cut = later.isEmpty() ? List.of() : List.of(backups.takeCutBackup());
         lost.pass(0); // It reports a violation of the last step.
-lost.close();
+        lost.close();
         List<Path> honest = new ArrayList<>(Files.isDirectory(source) ? List.of() : List.of(source));
         if (honest.isEmpty() || !later.isEmpty()) {
             honest.add(0, lost.newPath());
@@ -94,12 +94,13 @@ lost.close();
 
     /** Further backups must change nothing: the new group's id covers all that a recovery takes from the longest, which is first. */
     private static Backups.Rebuilt rebuildAmongForgeries(
-            GroupDriver lost, List<Path> honest, List<Path> cut, Consortium parties, GroupConfig.Rules rules) throws IOException {
+            GroupDriver lost, List<Path> honest, List<Path> cut, Consortium parties, GroupConfig.Rules rules)
+            throws IOException {
         Backups.Recovery alone =
                 rebuild(lost, honest.subList(0, 1), parties, rules).recovery();
         ByteString real = ByteString.copyFrom(Files.readAllBytes(honest.get(0)));
         List<Path> all = new ArrayList<>(honest);
-all.addAll(lost.random.below(all.size() + 1), cut);
+        all.addAll(lost.random.below(all.size() + 1), cut);
         for (ByteString forged : List.of(
                 lost.forger.flipped(real),
                 lost.forger.alteredBackup(real, alone.sequence()),

@@ -36,7 +36,7 @@ final class RelayChecks implements ReplicaKeys {
     private final GroupDriver group;
     private final Envelope envelope;
     private final RelayedEnvelope relayed;
-private final Map<Integer, RelayOffers> offers = new TreeMap<>();
+    private final Map<Integer, RelayOffers> offers = new TreeMap<>();
 
     private RelayChecks(GroupDriver group, Envelope envelope) {
         this.group = group;
@@ -59,9 +59,11 @@ private final Map<Integer, RelayOffers> offers = new TreeMap<>();
         new RelayChecks(group, envelope).expectRefusal(LinkRelayReply.Verdict.NUMBER_SPENT);
     }
 
-    private RelayOffers offersOf(ScriptedReplica machine) {return offers.computeIfAbsent(machine.replicaId, id -> new RelayOffers());}
+    private RelayOffers offersOf(ScriptedReplica machine) {
+        return offers.computeIfAbsent(machine.replicaId, id -> new RelayOffers());
+    }
 
-private void offer() {
+    private void offer() {
         LinkRelayOffer offer = relayed.beginRound();
         for (ScriptedReplica machine : group.voters()) {
             LinkRelayReply.Verdict verdict = RelayOffers.judge(offer, machine.state());
@@ -90,11 +92,12 @@ private void offer() {
     private void expectReceipt() {
         Set<ScriptedReplica> witnesses = new LinkedHashSet<>();
         group.onExecuted((machine, batch) -> {
-                    answer(machine, batch);
-                    if (batch.leaves().stream()
-                            .anyMatch(leaf ->
-                                    leaf.request().equals(envelope.digest().bytes()))) {
-                        witnesses.add(machine); } });
+            answer(machine, batch);
+            if (batch.leaves().stream()
+                    .anyMatch(leaf -> leaf.request().equals(envelope.digest().bytes()))) {
+                witnesses.add(machine);
+            }
+        });
         group.await("a relayed envelope", () -> group.oracle.reference().isSpent(envelope), () -> {
             offer();
             relayed.takeReceivers().stream()

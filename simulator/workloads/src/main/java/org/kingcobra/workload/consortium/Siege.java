@@ -271,7 +271,8 @@ final class Siege {
         group.order(List.of(group.sign(crowd.get(0), junk)));
         Breach.unless(orderedBytes() > before + JUNK_BYTES, PARTY_SHARES, "a party's junk is not counted");
         Commons.Holdings held = holdingsOf(attacker);
-        group.cluster.submit(crowd.stream().limit(100).map(key -> group.sign(key, junk)).toList());
+        group.cluster.submit(
+                crowd.stream().limit(100).map(key -> group.sign(key, junk)).toList());
         decide(AuthorityCommands.suspend(attacker));
         group.awaitRest();
 

@@ -50,7 +50,13 @@ class PlannedRotationTest {
         return assertDoesNotThrow(
                 () -> {
                     try (var consortium = new ConsortiumRun(
-                            Scenario.builder().seed(seed).load(new ClientLoad(1, 0, 1, 0)).build(), parties, Files.createTempDirectory(folder, "life"), new SimReport.Marks())) {
+                            Scenario.builder()
+                                    .seed(seed)
+                                    .load(new ClientLoad(1, 0, 1, 0))
+                                    .build(),
+                            parties,
+                            Files.createTempDirectory(folder, "life"),
+                            new SimReport.Marks())) {
                         return consortium.liveOneRotation(step);
                     }
                 },
