@@ -206,7 +206,12 @@ final class PartyChanges {
     /** The party's voter signs a false answer. A standby of that party must replace it, and no other may. */
     void convict(String party) {
         ScriptedReplica old = group.voterOf(party);
-        boolean hasStandby = replicasOf(party).size() > 1;
+        // Planned faults may have used up the f replacements that need no approval.
+        long replaced = group.oracle.reference().faultRecord().convictions().stream()
+                .filter(each -> each.replacedBy().isPresent())
+                .count();
+        boolean isReplaceable = replicasOf(party).size() > 1
+                && replaced < group.configuration().size().f();
         group.call(business.operator(group), new Summarize());
         Execution batch = group.oracle.outcomes().descendingMap().values().stream()
                 .map(ConsortiumOracle.Outcome::execution)
@@ -219,7 +224,7 @@ final class PartyChanges {
         group.pass(TimeUnit.SECONDS.toMicros(1));
         group.await(
                 "a standby to take over",
-                () -> !hasStandby || !group.voters().contains(old),
+                () -> !isReplaceable || !group.voters().contains(old),
                 () -> group.advanceClocks(1));
         finish();
     }
