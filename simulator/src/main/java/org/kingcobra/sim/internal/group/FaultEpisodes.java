@@ -88,7 +88,7 @@ public final class FaultEpisodes {
     }
 
     private FaultInjector injector() {
-        return Iterables.getLast(injectors);
+        return injectors.get(injectors.size() - 1);
     }
 
     /** Whether each fault of the plan has had its turn. */

@@ -47,7 +47,7 @@ public final class ScriptedGroup {
     /** The number of replica ids beyond those of the first configuration. */
     private static final int SPARE_IDS = 12;
 
-    /** @param storableMebibytes the size of state that each replica announces it can hold */
+    /** The configuration and keys of a group, and the size of state that each replica announces it can hold. */
     public record Setup(GroupConfig config, Keys keys, int storableMebibytes) {}
 
     /** The decisions and checks that belong to the script. {@link #pass} rethrows the exception of a check. */
