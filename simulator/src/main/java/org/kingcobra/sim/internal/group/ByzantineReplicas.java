@@ -65,7 +65,7 @@ final class ByzantineReplicas {
     void endAll() {
         episode++;
         byzantine.values().forEach(faulty -> List.of(Behaviour.values()).forEach(faulty::end));
-        group.clearByzantine();
+        group.faultBudget().endEpisode();
     }
 
     /** Shows a script's envelope to the replica's behaviours. Returns whether the honest protocol gets it too. */

@@ -13,6 +13,8 @@ import org.kingcobra.bft.model.Digest;
  */
 final class FaultBudget {
     private final BitSet byzantine = new BitSet();
+    /** The Byzantine replicas that behave until the next episode. Their earlier messages may still arrive. */
+    private final BitSet dormant = new BitSet();
     /**
      * The incarnations that have lost votes, whether or not they have noticed. If a crash undoes a new incarnation, the
      * one before it counts again.
@@ -31,10 +33,18 @@ final class FaultBudget {
 
     void setByzantine(int replicaId) {
         byzantine.set(replicaId);
+        dormant.clear(replicaId);
     }
 
-    void clearByzantine() {
-        byzantine.clear();
+    void endEpisode() {
+        dormant.or(byzantine);
+    }
+
+    /** The id has passed to a new member. */
+    void reset(int replicaId) {
+        byzantine.clear(replicaId);
+        amnesiac.removeAll(replicaId);
+        deceived.clear(replicaId);
     }
 
     void forgets(int replicaId, Digest incarnation) {
@@ -57,7 +67,7 @@ final class FaultBudget {
     }
 
     boolean contains(int replicaId) {
-        return byzantine.get(replicaId) || isAmnesiac(replicaId);
+        return (byzantine.get(replicaId) && !dormant.get(replicaId)) || isAmnesiac(replicaId);
     }
 
     private boolean isAmnesiac(int replicaId) {

@@ -113,6 +113,7 @@ public final class ScriptedGroup {
         SimHistory history = new SimHistory(group, id, historyFolder, new HistoryPeers());
         group.identities().install(id, key);
         group.machines().setUpgraded(id, true);
+        group.faultBudget().reset(id);
         group.disk(id).loseAll();
         group.replica(id).install(chain, history);
         replicas.put(id, new ScriptedReplica(group, id, party, history));

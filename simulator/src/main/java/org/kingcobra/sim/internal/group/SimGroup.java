@@ -309,9 +309,8 @@ final class SimGroup {
         faulty.setByzantine(replicaId);
     }
 
-    /** No replica is Byzantine any longer. */
-    void clearByzantine() {
-        faulty.clearByzantine();
+    FaultBudget faultBudget() {
+        return faulty;
     }
 
     /** The replica counts against f until a new incarnation is a durable member. */

@@ -90,7 +90,7 @@ final class SimMachines {
     /** Whether the test of an address reaches its member. A Byzantine voter vouches for each wrong address, and for no right one. */
     boolean arrives(int dialer, int peer, Member member) {
         return member.key().equals(group.identities().replica(peer).id())
-                && member.address().equals(WRONG_ADDRESS) == group.isByzantine(dialer);
+                && member.address().equals(WRONG_ADDRESS) == (group.isByzantine(dialer) && group.isFaulty(dialer));
     }
 
     /**
