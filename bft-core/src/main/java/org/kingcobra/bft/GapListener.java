@@ -20,7 +20,7 @@ public record GapListener(Consumer<TopicEvent> onEvent, Consumer<EventGap> onGap
         return listener instanceof GapListener own ? own : new GapListener(listener, GapListener::warn);
     }
 
-    /** For a simulated client: reports each jump in the numbers of the events as a gap. */
+    /** For the client of a harness: reports each jump in the numbers of the events as a gap. */
     public static Consumer<TopicEvent> comparingNumbers(Consumer<TopicEvent> listener) {
         AtomicLong last = new AtomicLong();
         return event -> {

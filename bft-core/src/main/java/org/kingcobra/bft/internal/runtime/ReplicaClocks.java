@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.runtime;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,29 +20,20 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.order.TimeFreshness;
 import org.kingcobra.bft.internal.replica.ClockSchedule;
 import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
+import org.kingcobra.bft.internal.replica.ClockVerdict;
+import org.kingcobra.bft.internal.replica.ClockVerdict.Standing;
 import org.kingcobra.bft.internal.util.EpochMicros;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets every running replica submit readings of its clock, as its own client (docs/explanation/protocol.md, rule 12). Agreed time never goes
- * back, so a reading that is far ahead of it is withheld until the operator confirms the date.
+ * Lets every running replica submit readings of its clock, as its own client (docs/explanation/protocol.md, rule 12).
+ * The {@link ClockSchedule} says when, and the {@link ClockVerdict} says what to report.
  */
 public final class ReplicaClocks {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaClocks.class);
 
     private static final long TIMER_MILLIS_MIN = 50;
-
-    private static final long JUMP_MICROS_MAX = TimeUnit.DAYS.toMicros(EngineSettings.CLOCK_JUMP_DAYS_MAX);
-
-    /** A clock that is further behind agreed time causes a warning. */
-    private static final long BEHIND_MICROS_MAX = TimeUnit.MINUTES.toMicros(5);
-
-    private enum Standing {
-        PLAUSIBLE,
-        WITHHELD,
-        BEHIND
-    }
 
     private final List<? extends ReplicaHandle> replicas;
     private final LongSupplier clock;
@@ -185,30 +175,22 @@ public final class ReplicaClocks {
         checkState(standing != Standing.WITHHELD, problem);
     }
 
-    /** The reading to report. In place of a withheld one it is a known time, which also replaces an earlier wrong report. */
+    /** The time to report. */
     private long readClock() {
         long loggedSequence =
                 replicas.stream().mapToLong(ReplicaHandle::executed).max().orElse(0);
         StateTime newest = newestState();
-        long agreedMicros = newest.agreedMicros();
         long readingMicros = clock.getAsLong();
-        long knownMicros = agreedMicros > 0 ? agreedMicros : firstKnownMicros(readingMicros);
-        boolean isWithheld =
-                LongMath.saturatedSubtract(readingMicros, Math.max(knownMicros, confirmedMicros)) > JUMP_MICROS_MAX;
-        isReplaying = (isWithheld || agreedMicros == 0) && newest.sequence() + 1 < loggedSequence;
-        if (isReplaying) { // The rest of the log may hold a later time. The harmless report also completes open
-            // sequences.
-            return agreedMicros;
+        ClockVerdict verdict = ClockVerdict.of(
+                readingMicros, newest, loggedSequence, firstKnownMicros(readingMicros), confirmedMicros);
+        isReplaying = verdict.standing() == Standing.REPLAYING;
+        if (verdict.standing() != Standing.REPLAYING) {
+            boolean isWithheld = verdict.standing() == Standing.WITHHELD;
+            replicas.forEach(replica -> replica.clockRead(readingMicros, isWithheld));
+            logChange(verdict.standing(), readingMicros, isWithheld ? verdict.reportedMicros() : newest.agreedMicros());
+            sample(verdict.reportedMicros());
         }
-        boolean isBehind = agreedMicros > 0 && readingMicros < agreedMicros - BEHIND_MICROS_MAX;
-        replicas.forEach(replica -> replica.clockRead(readingMicros, isWithheld));
-        logChange(
-                isWithheld ? Standing.WITHHELD : isBehind ? Standing.BEHIND : Standing.PLAUSIBLE,
-                readingMicros,
-                knownMicros);
-        long reportedMicros = isWithheld ? knownMicros : readingMicros;
-        sample(reportedMicros);
-        return reportedMicros;
+        return verdict.reportedMicros();
     }
 
     /** A new group has no time to compare with. If it lasts beyond this process, the machine's clock checks the program's. */

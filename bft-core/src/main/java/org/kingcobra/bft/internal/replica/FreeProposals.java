@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.runtime;
+package org.kingcobra.bft.internal.replica;
 
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Slot;

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.runtime;
+package org.kingcobra.bft.internal.replica;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -109,7 +109,7 @@ public final class SenderBudgets {
     }
 
     /** On an executed batch of this size: refund each peer one copy of it, and the checks of two certificates. */
-    synchronized void executed(Collection<ClientId> peers, long batchBytes, long nowMicros) {
+    public synchronized void executed(Collection<ClientId> peers, long batchBytes, long nowMicros) {
         long refund = steps(batchBytes, 2L * (peers.size() + 1));
         for (ClientId peer : peers) {
             Bucket bucket = bucket(peer, nowMicros);
@@ -130,7 +130,7 @@ public final class SenderBudgets {
     }
 
     /** On this replica's own message of a state transfer, if it asks for data: one answer to it is free. */
-    synchronized void sent(ClientId peer, TransferMessage message, long nowMicros) {
+    public synchronized void sent(ClientId peer, TransferMessage message, long nowMicros) {
         if (message instanceof TransferMessage.AskChunk
                 || message instanceof TransferMessage.AskManifest
                 || message instanceof TransferMessage.AskFile) {

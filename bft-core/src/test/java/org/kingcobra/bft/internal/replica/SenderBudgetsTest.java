@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.runtime;
+package org.kingcobra.bft.internal.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
