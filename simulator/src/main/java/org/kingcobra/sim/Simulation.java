@@ -85,6 +85,7 @@ public final class Simulation {
         Swarm swarm = Swarm.draw(random, replicas, ROUND_TRIPS_PER_TIMEOUT * geography.roundTripMicrosMax());
 
         FaultPlan plan = PlanGenerator.generate(random, swarm);
+        plan = PlanGenerator.withExcesses(RandomStream.named(seed, "excesses"), swarm, plan);
         if (workload instanceof MapWorkload) {
             plan = PlanGenerator.withRot(RandomStream.named(seed, "rot"), swarm, plan);
         }

@@ -48,7 +48,9 @@ public enum InvariantId {
     ERASURE("an erasure removes the bytes of removed data, and nothing else"),
     SLOW_DISK("a replica whose disk alone is slow does not lead, and no leader is blamed for it"),
     ONE_SNAPSHOT(
-            "a lagging replica replays the log, and fetches a state only if its peers do not supply its next batch");
+            "a lagging replica replays the log, and fetches a state only if its peers do not supply its next batch"),
+    EVENTS_IN_ORDER("a subscriber gets true events in order, and each later event that it misses is reported as a gap"),
+    PEER_BUDGETS("a replica pauses a peer that floods it, and never a correct one");
 
     private final String statement;
 

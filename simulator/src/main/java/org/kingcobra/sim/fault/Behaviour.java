@@ -72,5 +72,7 @@ public enum Behaviour {
     /** Signs any core command, with its own signatures or with valid pieces from elsewhere in the run. */
     CORE_COMMANDS,
     /** Drops each request. As leader it orders only the envelopes that followers forward. */
-    DROPS_REQUESTS
+    DROPS_REQUESTS,
+    /** Sends one peer hundreds of large batches, chunks or proposals that it has not asked for. */
+    FLOODER
 }

@@ -121,13 +121,17 @@ public sealed interface Fault {
     }
 
     /**
-     * A replica's clock jumps forward and then drifts.
+     * A replica's clock jumps forward and then drifts. A jump of at least {@link #WRONG_DATE_MICROS} is a wrong date: it
+     * moves only the wall clock, and is undone when the fault ends.
      *
      * @param ratePpm the drift in parts per million; a negative one makes the clock slow
      */
     record Skew(int replicaId, TimeSpan during, int ratePpm, long jumpMicros) implements Fault {
         /** The largest drift, which is half of the true speed. */
         public static final int RATE_MAX_PPM = 500_000;
+
+        /** 365 days, which is far more than a replica accepts. */
+        public static final long WRONG_DATE_MICROS = 365 * 86_400_000_000L;
 
         /**
          * Checks the values.

@@ -128,6 +128,14 @@ public enum Mark {
     PAUSED,
     /** A replica's clock was skewed. */
     SKEWED,
+    /** A replica withheld a reading of its clock, because it was far ahead of agreed time. */
+    CLOCK_WITHHELD,
+    /** A replica stopped reading from a peer that had exceeded its budget. */
+    PEER_PAUSED,
+    /** A subscriber received an event. */
+    EVENT_DELIVERED,
+    /** A subscriber learned that it had missed events, or might have. */
+    EVENT_GAP_REPORTED,
     /** A running replica detected a corrupt page on disk, and restarted from its write-ahead log. */
     PAGE_DAMAGED,
     /** A replica's disk suffered write failures. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import org.kingcobra.bft.Client.EventGap;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -62,6 +63,9 @@ public interface Actor {
 
     /** Receives an event that f+1 replicas have signed. Events may be lost, but are never repeated or reordered. */
     default void heard(TopicEvent event) {}
+
+    /** Learns that events of a topic were lost, or may have been. */
+    default void missed(EventGap gap) {}
 
     /** Receives the replies to the oldest unanswered envelope. */
     void answered(List<Reply> replies);

@@ -2,6 +2,7 @@ package org.kingcobra.sim.workload;
 
 import java.util.List;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Client.EventGap;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -90,6 +91,13 @@ public abstract class ClientProgram implements Actor {
     public final void heard(TopicEvent event) {
         if (!isDone()) { // The run would not wait for any further request.
             client.heard(event);
+        }
+    }
+
+    @Override
+    public final void missed(EventGap gap) {
+        if (!isDone()) { // The run would not wait for any further request.
+            client.missed(gap);
         }
     }
 

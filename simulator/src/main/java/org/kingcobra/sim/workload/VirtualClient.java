@@ -36,7 +36,7 @@ final class VirtualClient implements Client {
     private final ClientId id;
     private final ArrayDeque<Submitted> queue = new ArrayDeque<>();
     private final ArrayDeque<Submitted> sent = new ArrayDeque<>();
-    private final TreeMap<String, List<Consumer<TopicEvent>>> listeners = new TreeMap<>();
+    private final TreeMap<String, List<GapListener>> listeners = new TreeMap<>();
     private boolean closed;
 
     VirtualClient(Digest groupId, ClientId id) {
@@ -97,10 +97,10 @@ final class VirtualClient implements Client {
     @Override
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
         checkOpen();
-        List<Consumer<TopicEvent>> own = listeners.computeIfAbsent(topic, any -> new ArrayList<>());
-        Consumer<TopicEvent> checked = GapListener.comparingNumbers(listener);
-        own.add(checked);
-        return () -> own.remove(checked);
+        List<GapListener> own = listeners.computeIfAbsent(topic, any -> new ArrayList<>());
+        GapListener added = GapListener.of(listener);
+        own.add(added);
+        return () -> own.remove(added);
     }
 
     /** It is always empty, because the run's own invariants check the replicas' replies. */
@@ -160,5 +160,10 @@ final class VirtualClient implements Client {
 
     void heard(TopicEvent event) {
         List.copyOf(listeners.getOrDefault(event.topic(), List.of())).forEach(listener -> listener.accept(event));
+    }
+
+    void missed(EventGap gap) {
+        List.copyOf(listeners.getOrDefault(gap.topic(), List.of()))
+                .forEach(listener -> listener.onGap().accept(gap));
     }
 }

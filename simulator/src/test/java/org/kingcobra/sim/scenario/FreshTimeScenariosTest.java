@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
@@ -54,6 +55,14 @@ class FreshTimeScenariosTest {
     void aCommandSeesAFreshTimeAfterTheWholeGroupRestarts() {
         holds("crash,0,500000+crash,1,500000+crash,2,500000+crash,3,500000+restart,0,3500000,KILLED"
                 + "+restart,1,3500000,KILLED+restart,2,3500000,KILLED+restart,3,3500000,KILLED");
+    }
+
+    @Test
+    void aWrongDateOnMoreThanFClocksIsWithheld() {
+        String wrong = ",500000-1500000,0," + Fault.Skew.WRONG_DATE_MICROS;
+        SimReport report = Simulation.run(Scenario.parse(GROUP + "skew,0" + wrong + "+skew,1" + wrong));
+        assertEquals(List.of(), report.violations());
+        assertTrue(report.marks().has(Mark.CLOCK_WITHHELD));
     }
 
     /** A Byzantine leader proposes commands at any time. It gets no readings if it drops requests. */

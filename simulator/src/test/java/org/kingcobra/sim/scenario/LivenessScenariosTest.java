@@ -189,4 +189,13 @@ class LivenessScenariosTest {
             assertEquals(0, cluster.latestTimeMicros(), "agreed time before f+1 replicas have reported theirs");
         }
     }
+
+    @Test
+    void aFloodingPeerIsPausedAndTheGroupGoesOn() {
+        SimReport report = Simulation.run(
+                Scenario.parse(
+                        "v2:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:2.10.5.200000:1000000:within:byz,0,0-ever,FLOODER"));
+        assertEquals(List.of(), report.violations());
+        assertTrue(report.marks().has(Mark.PEER_PAUSED));
+    }
 }

@@ -191,4 +191,29 @@ final class OperationBugs {
                                 "if (confirming > voters.f()) {",
                                 "if (confirming >= 0) {")));
     }
+
+    static List<PlantedBug> limits() {
+        return List.of(
+                bug(
+                        "gap-one-event-short",
+                        "a subscriber reports one missed event too few",
+                        new Edit(
+                                INTERNAL + "client.EventSequencer",
+                                "OptionalLong.of(resume - nextNumber)",
+                                "OptionalLong.of(resume - nextNumber - 1)")),
+                bug(
+                        "withheld-clock-reported",
+                        "a replica notices that its clock has jumped, but still reports the reading",
+                        new Edit(
+                                INTERNAL + "replica.ClockVerdict",
+                                "Standing.WITHHELD, knownMicros",
+                                "Standing.WITHHELD, readingMicros")),
+                bug(
+                        "budget-refilled-twice",
+                        "a peer's budget is refilled again for time that was already counted",
+                        new Edit(
+                                INTERNAL + "replica.SenderBudgets",
+                                "bucket.filledMicros = Math.max(nowMicros, bucket.filledMicros);",
+                                "")));
+    }
 }

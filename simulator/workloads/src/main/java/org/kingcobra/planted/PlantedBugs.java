@@ -22,6 +22,7 @@ public final class PlantedBugs {
             .addAll(OperationBugs.calls())
             .addAll(OperationBugs.reads())
             .addAll(OperationBugs.admission())
+            .addAll(OperationBugs.limits())
             .addAll(OperationBugs.boots())
             .addAll(ServiceBugs.host())
             .addAll(ServiceBugs.instancesAndTime())

@@ -70,6 +70,7 @@ interface Misbehaviour {
             case SILENT_REPLIER -> new RoutingFaults.SilentReplier();
             case UNSIGNED_REPLIES -> new RoutingFaults.UnsignedReplies();
             case DROPS_REQUESTS -> new RoutingFaults.DroppedRequests();
+            case FLOODER -> new PeerFlood(context);
             case COLLUSION -> Collusion.joined(context);
         };
     }

@@ -270,7 +270,8 @@ final class Accountability {
         private void onBlamed(Blamed event) {
             ReplicaFault fault = event.fault();
             if (fault.isProof() || fault.kind() == ReplicaFault.Kind.DISPUTED) {
-                blamed.add(new Owed(new Question(event.node(), fault.operation().orElseThrow()), fault.replica()));
+                fault.operation()
+                        .ifPresent(id -> blamed.add(new Owed(new Question(event.node(), id), fault.replica())));
             }
         }
 

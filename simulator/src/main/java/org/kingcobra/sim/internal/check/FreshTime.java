@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.kingcobra.sim.check.Check;
@@ -38,8 +39,10 @@ public final class FreshTime implements Check {
      * @param periodMicros the period of the readings; 0 if there are none
      * @param originMicros the reading at the start of the run. Readings advance at least as fast as a replica's clock
      * @param leaderTimeoutMicros the current leader timeout of a replica
+     * @param wasWithheld whether a reading was withheld so far. Its replica then votes at the old time, so no limit holds
      */
-    public record Clocks(long periodMicros, long originMicros, IntToLongFunction leaderTimeoutMicros) {}
+    public record Clocks(
+            long periodMicros, long originMicros, IntToLongFunction leaderTimeoutMicros, BooleanSupplier wasWithheld) {}
 
     public FreshTime(RunContext context, Clocks clocks, Violations findings) {
         this.context = context;
@@ -79,7 +82,7 @@ public final class FreshTime implements Check {
     private void check(Executed event, ByteString envelope) {
         long ageMicros = signedMicros.getOrDefault(envelope, agreedMicros) - agreedMicros;
         long limitMicros = Math.max(25 * clocks.periodMicros(), 4 * timeoutMicros);
-        if (ageMicros > limitMicros) {
+        if (ageMicros > limitMicros && !clocks.wasWithheld().getAsBoolean()) {
             findings.add(new Violation(
                     AGREED_TIME,
                     event.atMicros(),

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Membership;
@@ -133,7 +134,7 @@ final class ByzantineReplicas {
     private final class SimEnvironment implements Environment {
         private final int replicaId;
         private final RandomStream random;
-        private Optional<Message> latest = Optional.empty();
+        private Optional<Object> latest = Optional.empty();
         private Optional<SimMessage> asRead = Optional.empty();
         private long said;
 
@@ -190,9 +191,16 @@ final class ByzantineReplicas {
         /** Encodes and decodes the message first, so that only messages that exist on the wire are sent. */
         @Override
         public void send(int to, Message message) {
-            if (latest.isEmpty() || latest.get() != message) { // A broadcast is encoded only once.
+            send(
+                    to,
+                    message,
+                    () -> MessageCodec.decode(MessageCodec.encode(message)).map(SimMessage.Ordering::new));
+        }
+
+        private void send(int to, Object message, Supplier<Optional<SimMessage>> decoded) {
+            if (latest.isEmpty() || latest.get() != message) { // A broadcast or a flood is encoded only once.
                 latest = Optional.of(message);
-                asRead = MessageCodec.decode(MessageCodec.encode(message)).map(SimMessage.Ordering::new);
+                asRead = decoded.get();
             }
             asRead.ifPresent(whole -> transmit(to, whole));
         }
@@ -208,8 +216,10 @@ final class ByzantineReplicas {
 
         @Override
         public void send(int to, TransferMessage message) {
-            TransferCodec.decode(TransferCodec.encode(message))
-                    .ifPresent(whole -> transmit(to, new SimMessage.Transfer(whole)));
+            send(
+                    to,
+                    message,
+                    () -> TransferCodec.decode(TransferCodec.encode(message)).map(SimMessage.Transfer::new));
         }
 
         @Override

@@ -1,25 +1,36 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.AGREED_TIME;
+
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.order.TimeFreshness;
 import org.kingcobra.bft.internal.replica.ClockSchedule;
 import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
+import org.kingcobra.bft.internal.replica.ClockVerdict;
+import org.kingcobra.bft.internal.replica.ClockVerdict.Standing;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.check.SimEvent.ClockSent;
 import org.kingcobra.sim.check.SimEvent.RequestArrived;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.report.Mark;
 
 /**
  * Sends a replica's clock readings to the group, with the replica as the client. The {@link ClockSchedule}
- * says when. It waits for no reply, because the next reading replaces a lost one.
+ * says when, and the {@link ClockVerdict} says what. It waits for no reply, because the next reading replaces a lost one.
  */
 final class ClockReporter {
+    private static final long JUMP_MICROS_MAX = TimeUnit.DAYS.toMicros(EngineSettings.CLOCK_JUMP_DAYS_MAX);
+
     private final SimGroup group;
     private final int replicaId;
     private final SimClock clock;
@@ -29,6 +40,8 @@ final class ClockReporter {
     private long lastReading = Long.MIN_VALUE;
     private boolean hasWorked;
     private long periods;
+    private long loggedSequence;
+    private long confirmedMicros;
 
     ClockReporter(SimGroup group, int replicaId) {
         this.group = group;
@@ -55,17 +68,43 @@ final class ClockReporter {
     }
 
     /** Shows a starting replica its clock. Returns whether agreed time is so old that it must {@link #report} at once. */
-    boolean start(ReplicaNode node) {
-        long epochMicros = sample(node);
+    boolean start(ReplicaNode node, long highestLoggedSequence) {
+        loggedSequence = highestLoggedSequence + 1;
+        long epochMicros = wallMicros();
+        sample(node, epochMicros);
         return isOn() && schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.executor()), false);
     }
 
+    private long wallMicros() {
+        return LongMath.saturatedAdd(group.session().epochMicros(clock.nowMicros()), clock.dateErrorMicros());
+    }
+
+    /** Checks {@code agreed-time}: a replica reports a right date as it is, and a wrong one cannot advance agreed time. */
+    private ClockVerdict read(StateTime state) {
+        long rightMicros = group.session().epochMicros(clock.nowMicros());
+        if (state.agreedMicros() > 0
+                && rightMicros - Math.max(state.agreedMicros(), confirmedMicros) > JUMP_MICROS_MAX) {
+            confirmedMicros = rightMicros; // Where clocks run fast, an outage lasts weeks, and the operator steps in.
+        }
+        ClockVerdict verdict = ClockVerdict.of(wallMicros(), state, loggedSequence, rightMicros, confirmedMicros);
+        boolean isSound = clock.dateErrorMicros() > 0 || verdict.standing() == Standing.REPLAYING
+                ? verdict.reportedMicros() <= Math.max(rightMicros, state.agreedMicros())
+                : verdict.reportedMicros() == rightMicros;
+        if (!isSound && !group.isByzantine(replicaId)) {
+            String fault = "it reports the time " + verdict.reportedMicros() + " at " + rightMicros
+                    + ", while its clock shows " + wallMicros();
+            group.violate(new Violation(AGREED_TIME, group.nowMicros(), replicaId, state.sequence(), fault));
+        }
+        if (verdict.standing() == Standing.WITHHELD) {
+            group.reach(Mark.CLOCK_WITHHELD);
+        }
+        return verdict;
+    }
+
     /** A Byzantine replica ignores the age of agreed time. */
-    private long sample(ReplicaNode node) {
-        long epochMicros = group.session().epochMicros(clock.nowMicros());
+    private void sample(ReplicaNode node, long epochMicros) {
         long judgedMicros = group.isByzantine(replicaId) ? Long.MIN_VALUE : epochMicros;
         node.clockRead(new TimeFreshness.Sample(judgedMicros, clock.nowMicros(), periodMicros()));
-        return epochMicros;
     }
 
     /** A period has passed. */
@@ -76,8 +115,14 @@ final class ClockReporter {
 
     /** Sends a reading, if one is due. */
     void report(ReplicaNode node) {
-        long epochMicros = sample(node);
-        boolean isDue = schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.executor()), hasWorked);
+        StateTime state = StateTime.of(node.executor());
+        ClockVerdict verdict = read(state);
+        long epochMicros = verdict.reportedMicros();
+        boolean isReplaying = verdict.standing() == Standing.REPLAYING;
+        if (!isReplaying) {
+            sample(node, epochMicros);
+        }
+        boolean isDue = isReplaying || schedule.isDue(periods * periodMicros(), epochMicros, state, hasWorked);
         if (isDue && (node.takesPart() || node.isStandingBy()) && clock.nowMicros() > lastReading) {
             schedule.reported(periods * periodMicros(), epochMicros);
             hasWorked = false;

@@ -113,7 +113,7 @@ final class CostModel {
      * The size of the message's variable part. The price of the frame covers the rest, so no message needs to be
      * encoded.
      */
-    private static long payloadBytes(SimMessage message) {
+    static long payloadBytes(SimMessage message) {
         if (message instanceof SimMessage.Ordering ordering) {
             return payloadBytes(ordering.message());
         } else if (message instanceof SimMessage.Transfer transfer) {

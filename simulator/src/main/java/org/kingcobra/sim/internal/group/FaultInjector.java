@@ -109,7 +109,7 @@ final class FaultInjector {
             group.disk(replicaId).setSlow(false);
             group.disk(replicaId).setStalling(false);
             group.disk(replicaId).setHung(false);
-            group.clock(replicaId).skew(0, 0);
+            group.clock(replicaId).repair();
             group.clock(replicaId).resume();
             group.restart(replicaId, DiskOutcome.SYNCED_PREFIX);
         }
@@ -288,18 +288,19 @@ final class FaultInjector {
         public Boolean skew(Fault.Skew fault) {
             if (isReplica(fault.replicaId())) {
                 SimClock clock = group.clock(fault.replicaId());
-                applyDuring(
-                        fault,
-                        new Condition("skewed", fault.replicaId()),
-                        () -> skewClock(fault),
-                        () -> clock.skew(0, 0));
+                applyDuring(fault, new Condition("skewed", fault.replicaId()), () -> skewClock(fault), clock::repair);
             }
             return true;
         }
 
         private void skewClock(Fault.Skew fault) {
             group.reach(Mark.SKEWED);
-            group.clock(fault.replicaId()).skew(fault.ratePpm(), fault.jumpMicros());
+            SimClock clock = group.clock(fault.replicaId());
+            boolean isWrongDate = fault.jumpMicros() >= Fault.Skew.WRONG_DATE_MICROS;
+            clock.skew(fault.ratePpm(), isWrongDate ? 0 : fault.jumpMicros());
+            if (isWrongDate) {
+                clock.setDateErrorMicros(fault.jumpMicros());
+            }
         }
 
         @Override

@@ -34,6 +34,7 @@ import org.kingcobra.sim.internal.check.RunContext.ReplicaView;
 import org.kingcobra.sim.internal.check.ServiceExceptions;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.report.Mark;
 
 /** Passes a group's events to its invariants, and their violations back to the group. */
 final class RunChecks implements Observer {
@@ -80,7 +81,8 @@ final class RunChecks implements Observer {
                 replicaId -> group.replica(replicaId)
                         .order()
                         .map(OrderingReplica::leaderTimeoutMicros)
-                        .orElse(0L));
+                        .orElse(0L),
+                () -> group.marks().has(Mark.CLOCK_WITHHELD));
     }
 
     /** The violations so far. */

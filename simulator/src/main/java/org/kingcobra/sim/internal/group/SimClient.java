@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.OperationId;
@@ -21,8 +22,8 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.client.EventSequencer;
 import org.kingcobra.bft.internal.client.Notice;
-import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
@@ -111,7 +112,7 @@ final class SimClient {
     private final Runnable onDone;
     private final ByzantineClient byzantine;
 
-    private final TopicReceiver events;
+    private final Map<String, SimSubscription> subscriptions = new TreeMap<>();
     private final FastReadCheck readAnswers = new FastReadCheck();
     /** The open requests in the order of sending, which is also the order in which the actor gets the replies. */
     private final ArrayDeque<Question> questions = new ArrayDeque<>();
@@ -150,7 +151,6 @@ final class SimClient {
         this.pace = pace;
         this.byzantine = new ByzantineClient(group, role);
 
-        this.events = new TopicReceiver(() -> ReplyCollector.ofEvents(this::configuration, this::verify));
         this.turns = group.random("instances of " + role.node());
         this.audits = group.random("audits of " + role.node());
         this.withdrawals = group.random("withdrawals of " + role.node());
@@ -261,6 +261,7 @@ final class SimClient {
     /** A replica has started. */
     void linked(int replica) {
         unlinked.remove(replica);
+        subscriptions.values().forEach(subscription -> subscription.linked(replica));
     }
 
     /** Whether the client subscribes to a topic. */
@@ -327,6 +328,8 @@ final class SimClient {
         thinking = false;
         if (role.actor().restarts()) { // Replies to the old instances are ignored.
             questions.clear();
+            subscriptions.values().forEach(SimSubscription::close);
+            subscriptions.clear();
             reading = Optional.empty();
             cores.replaceAll(ended -> newCore());
         } else if (cores.size() > 1 && turns.below(ONE_IN_RESTARTS) == 0) {
@@ -582,10 +585,13 @@ final class SimClient {
     }
 
     private void hear(int from, SignedReply reply) {
-        events.receive(from, reply).ifPresent(event -> {
-            role.actor().heard(event);
-            start();
-        });
+        EventSequencer.parse(reply.getLeaf())
+                .filter(event -> listensTo(event.getTopic()))
+                .ifPresent(event -> subscriptions
+                        .computeIfAbsent(
+                                event.getTopic(),
+                                topic -> new SimSubscription(group, this, new Outside(), role.actor(), topic))
+                        .receive(from, reply, event));
     }
 
     private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer answer) {

@@ -120,7 +120,7 @@ final class SimGroup {
         disks.add(boots.isPresent() ? new SimDisk(queue, random("disk " + replicaId)) : newDisk("disk " + replicaId));
         replicas.add(new SimReplica(this, replicaId, disks.get(replicaId)));
         replicaRandoms.add(RandomStream.named(seed, "replica " + replicaId));
-        network.attach((from, message) -> replicas.get(replicaId).offer(() -> receive(from, replicaId, message)));
+        network.attach((from, message) -> replicas.get(replicaId).offer(from, () -> receive(from, replicaId, message)));
     }
 
     /** A second replica with the same id and key, and a disk of its own. */

@@ -108,6 +108,7 @@ final class SimReplica {
     private final SimLoop loop;
     private final RandomStream installs;
     private CostModel costs;
+    private SimBudgets budgets;
     private CatchUpCheck catchUp = new CatchUpCheck(0, 0);
     private boolean isTickDue;
     private boolean isUsageDue;
@@ -129,6 +130,7 @@ final class SimReplica {
         this.clock = group.clock(replicaId);
         this.loop = new SimLoop(clock, group.random("inbox " + replicaId), new Turns());
         this.costs = new CostModel(loop::charge);
+        this.budgets = new SimBudgets(group, replicaId, this::offer);
         this.installs = group.random("installs " + replicaId);
         this.clockReporter = new ClockReporter(group, replicaId);
         this.replies = new SimReplyRouter(group, replicaId, clockReporter);
@@ -151,7 +153,7 @@ final class SimReplica {
 
     private ReplicaConfig config() {
         Replica replica = new Replica(
-                Membership.first(firstChain, costs.metered(group.identities().keys()))
+                Membership.first(firstChain, budgets.counting(costs.metered(group.identities().keys())))
                         .inHistory(group.identities().historyId()),
                 replicaId,
                 costs.metered(group.identities().replica(replicaId)));
@@ -188,6 +190,7 @@ final class SimReplica {
         runs++;
         syncsInInbox = 0;
         loop.reset();
+        budgets.close();
     }
 
     /** On a failed read: stop the replica if a new start can fix that, as its shell does in production. */
@@ -208,6 +211,7 @@ final class SimReplica {
             return;
         }
         costs = new CostModel(loop::charge);
+        budgets = new SimBudgets(group, replicaId, this::offer);
         catchUp = new CatchUpCheck(group.settings().leaderTimeoutMicros(), clock.nowMicros());
         ReplicaConfig config = config();
         LogSettings log = new LogSettings(
@@ -223,12 +227,13 @@ final class SimReplica {
             latestIncarnation = start.get().incarnation().nonce();
             wakeAtMicros = Long.MAX_VALUE;
             group.publish(new Started(group.nowMicros(), replicaId, start.get().incarnation()));
+            long highestLogged = start.get().highestSequence();
             node = Optional.of(new ReplicaNode(config, new Io(), start.get()));
             history.ifPresent(archive -> archive.open(node()));
             isTickDue = false;
             highestAccepted = 0;
             replies.restart();
-            boolean isTimeOld = clockReporter.start(node());
+            boolean isTimeOld = clockReporter.start(node(), highestLogged);
             handle(ReplicaNode::start);
             if (isTimeOld) {
                 offer(() -> clockReporter.report(node()));
@@ -259,6 +264,11 @@ final class SimReplica {
         if (node.isPresent()) {
             loop.offer(input);
         }
+    }
+
+    /** Queues a frame from another node. It waits while its sender is paused. */
+    void offer(int from, Runnable frame) {
+        offer(() -> budgets.read(from, frame));
     }
 
     CostModel costs() {
@@ -359,13 +369,13 @@ final class SimReplica {
             if (ordering.message() instanceof Message.Status status && hears()) {
                 catchUp.received(from, status);
             }
-            receiver.receive(from, ordering.message(), clock.nowMicros());
+            budgets.deliver(from, ordering, receiver);
             if (ordering.message() instanceof Message.Echo echo) {
                 group.echoes(replicaId).received(from, receiver.awakeMicros() - echo.sentMicros());
                 group.echoes(replicaId).reported(from, echo.syncMicros());
             }
         } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
-            node().receive(from, transfer.message(), clock.nowMicros());
+            budgets.deliver(from, transfer, node());
         } else if (message instanceof SimMessage.Request request
                 && !replies.router().onRequest(request.bytes())) {
 
@@ -548,6 +558,7 @@ final class SimReplica {
         @Override
         public void send(int to, TransferMessage message) {
             if (isAlive()) {
+                budgets.sent(to, message);
                 outbox.send(to, new SimMessage.Transfer(message));
             }
         }
@@ -559,6 +570,7 @@ final class SimReplica {
                 group.machines().verify(replicaId, executor.configurations());
                 group.identities().learn(executor.newestMembership());
                 catchUp.progressed(clock.nowMicros());
+                budgets.executed(batch);
                 costs.executed(batch.envelopes(), execution);
                 group.executed(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, executor));
                 replies.answer(batch, execution);
@@ -661,6 +673,7 @@ final class SimReplica {
         public void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {
             if (isAlive()) {
                 group.machines().verifyLearnt(replicaId, chain);
+                budgets.configured(peers.values());
                 group.machines().configured(replicaId, peers);
             }
         }

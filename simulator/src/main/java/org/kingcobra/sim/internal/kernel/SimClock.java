@@ -16,6 +16,7 @@ public final class SimClock {
     private long trueSinceMicros;
     private long shownSinceMicros;
     private long ratePpm;
+    private long dateErrorMicros;
     private boolean paused;
 
     public SimClock(EventQueue queue) {
@@ -59,6 +60,21 @@ public final class SimClock {
         shownSinceMicros = nowMicros() + jumpMicros;
         trueSinceMicros = queue.nowMicros();
         ratePpm = newRatePpm;
+    }
+
+    /** How far the wall clock is ahead of the date that follows from {@link #nowMicros}. */
+    public long dateErrorMicros() {
+        return dateErrorMicros;
+    }
+
+    public void setDateErrorMicros(long micros) {
+        dateErrorMicros = micros;
+    }
+
+    /** Ends the drift, and corrects the date. */
+    public void repair() {
+        skew(0, 0);
+        dateErrorMicros = 0;
     }
 
     /** Pauses the process. Its clock keeps running. */

@@ -37,6 +37,9 @@ public final class PlanGenerator {
     private static final List<DiskOutcome> OUTCOMES =
             List.copyOf(EnumSet.complementOf(EnumSet.of(DiskOutcome.OLD_COPY)));
 
+    /** A flood is an incident, which {@link #withExcesses} adds. */
+    private static final List<Behaviour> LASTING = List.copyOf(EnumSet.complementOf(EnumSet.of(Behaviour.FLOODER)));
+
     private static final List<Long> SHORT_MICROS = List.of(500L, 3_000L, 20_000L);
 
     private static final Set<Behaviour> DIVIDING =
@@ -126,7 +129,7 @@ public final class PlanGenerator {
      */
     private Behaviour behaviour(int replicaId) {
         if (replicaId > 1 || random.below(4) > 0) {
-            return random.pick(Behaviour.class);
+            return random.pick(LASTING);
         }
         return replicaId == 1 ? Behaviour.FALSE_SYNC : random.pick(EXPLOITING_CRASHES);
     }
@@ -138,7 +141,7 @@ public final class PlanGenerator {
             int replicaId = (first + i * apart) % swarm.replicas();
             faults.add(new Byzantine(replicaId, window, Behaviour.COLLUSION));
             if (random.below(2) == 0) {
-                faults.add(new Byzantine(replicaId, lastingWindow(), random.pick(Behaviour.class)));
+                faults.add(new Byzantine(replicaId, lastingWindow(), random.pick(LASTING)));
             }
         }
     }
@@ -258,6 +261,31 @@ public final class PlanGenerator {
             faults.add(new Restart(replicaId, changed + random.exponential(random.pick(SHORT_MICROS)), keepingAll()));
             at = changed;
         }
+    }
+
+    /**
+     * Adds faults that exceed a replica's limits to some plans. A Byzantine replica floods a peer, and up to all clocks show a
+     * wrong date.
+     */
+    public static FaultPlan withExcesses(RandomStream random, Swarm swarm, FaultPlan plan) {
+        PlanGenerator plans = new PlanGenerator(random, swarm);
+        plans.faults.addAll(plan.faults());
+        for (Fault fault : plan.faults()) {
+            if (fault instanceof Byzantine faulty && random.below(8) == 0) {
+                TimeSpan window = new TimeSpan(plans.moment(), TimeSpan.EVER_MICROS);
+                plans.faults.add(new Byzantine(faulty.replicaId(), window, Behaviour.FLOODER));
+                break;
+            }
+        }
+        if (swarm.enabled().contains(FaultKind.SKEW) && random.below(3) == 0) {
+            long from = plans.moment();
+            int first = plans.replicaId();
+            for (int i = random.below(swarm.replicas()); i >= 0; i--) {
+                TimeSpan window = new TimeSpan(from, from + 1 + random.exponential(swarm.healAtMicros() / 2));
+                plans.faults.add(new Skew((first + i) % swarm.replicas(), window, 0, Skew.WRONG_DATE_MICROS));
+            }
+        }
+        return new FaultPlan(plans.faults);
     }
 
     /** Lets one disk rot in most plans. The checks of the workload must not read the maps of replicas. */

@@ -273,7 +273,10 @@ public final class Timeline implements Observer {
     private void onBlamed(Blamed event) {
         ReplicaFault fault = event.fault();
         String what = "blames " + NodeNames.node(fault.replica(), replicas) + " for "
-                + fault.operation().map(id -> "operation " + id.number()).orElse("a read") + ": "
+                + fault.operation()
+                        .map(id -> "operation " + id.number())
+                        .orElse(fault.kind() == ReplicaFault.Kind.FALSE_READ ? "a read" : "an event")
+                + ": "
                 + NodeNames.words(fault.kind());
         add(event.atMicros(), event.node(), Kind.REPORTS, what);
     }
