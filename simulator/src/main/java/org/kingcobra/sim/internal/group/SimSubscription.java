@@ -4,7 +4,6 @@ import static org.kingcobra.sim.check.InvariantId.EVENTS_IN_ORDER;
 
 import com.google.common.collect.Multimap;
 import com.google.common.collect.TreeMultimap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,16 +21,24 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.SimEvent.Blamed;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.workload.Actor;
 
 /**
  * A simulated client's subscription to one topic. It runs the {@link EventSequencer}, and checks {@code events-in-order} against
  * the copies that honest replicas have sent.
+ *
+ * <p>Independent losses seldom take enough copies of one event to cause a gap. So once the network has lost a message, some events
+ * lose most of their copies, as under the replicas' rate limit, and some subscriptions have little memory.
  */
 final class SimSubscription implements EventSequencer.SubscriberIo {
-    /** The smallest pool holds one or two copies. */
-    private static final List<Integer> POOL_BYTES = List.of(4 << 10, 1 << 20, 1 << 20, 1 << 20);
+    private static final int POOL_BYTES = 1 << 20;
+
+    /** Room for one or two copies. */
+    private static final int SMALL_POOL_BYTES = 4 << 10;
+
+    private static final int ONE_IN_DROPPED = 5;
 
     /** A wait of a second for an earlier gap may be running when the wait for this one is due. */
     private static final long SETTLED_WITHIN_MICROS = 2_000_001;
@@ -42,7 +49,9 @@ final class SimSubscription implements EventSequencer.SubscriberIo {
     private final Actor actor;
     private final String topic;
     private final EventSequencer sequencer;
+    private final RandomStream random;
     private final int poolBytes;
+    private final int droppedRemainder;
     private final long firstConfiguration;
     private final Map<Integer, Long> heldBytes = new TreeMap<>();
     private final Map<Long, PublishedEvent> published = new TreeMap<>();
@@ -61,12 +70,17 @@ final class SimSubscription implements EventSequencer.SubscriberIo {
         this.actor = actor;
         this.topic = topic;
         this.sequencer = new EventSequencer(io.genesis().groupId(), topic, this);
-        this.poolBytes = group.random("event pools of " + client.node()).pick(POOL_BYTES);
+        this.random = group.random("subscription of " + client.node() + " to " + topic);
+        this.poolBytes = group.network().lost() > 0 && random.below(4) == 0 ? SMALL_POOL_BYTES : POOL_BYTES;
+        this.droppedRemainder = random.below(ONE_IN_DROPPED);
         this.firstConfiguration = io.configuration().number();
     }
 
     void receive(int from, SignedReply reply, PublishedEvent event) {
         long number = event.getNumber();
+        if (group.network().lost() > 0 && number % ONE_IN_DROPPED == droppedRemainder && random.below(3) > 0) {
+            return;
+        }
         if (!group.isByzantine(from) && honestSenders.put(number, from)) {
             published.put(number, event);
             if (countedCopies(number) == configuration().size().responsive()) {
