@@ -52,7 +52,7 @@ public final class EventSequencer {
 
         void deliver(TopicEvent event);
 
-        /** @param missed the number of events, if it is known */
+        /** Reports a gap, with the number of its events if that is known. */
         void deliverGap(OptionalLong missed);
 
         /** A replica has sent something that is no signed event of this topic and history. */

@@ -87,7 +87,7 @@ final class ClockReporter {
             confirmedMicros = rightMicros; // Where clocks run fast, an outage lasts weeks, and the operator steps in.
         }
         ClockVerdict verdict = ClockVerdict.of(wallMicros(), state, loggedSequence, rightMicros, confirmedMicros);
-        boolean isSound = clock.dateErrorMicros() > 0 || verdict.standing() == Standing.REPLAYING
+        boolean isSound = (clock.dateErrorMicros() > 0 || verdict.standing() == Standing.REPLAYING)
                 ? verdict.reportedMicros() <= Math.max(rightMicros, state.agreedMicros())
                 : verdict.reportedMicros() == rightMicros;
         if (!isSound && !group.isByzantine(replicaId)) {

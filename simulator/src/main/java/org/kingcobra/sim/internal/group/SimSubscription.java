@@ -126,7 +126,7 @@ final class SimSubscription implements EventSequencer.SubscriberIo {
                 truth.getNumber() == event.number() && truth.getPayload().equals(event.payload()),
                 "delivers an event " + event.number() + " that no honest replica has sent");
         require(
-                settled == 0 || truth.getFirst() ? event.number() > settled : event.number() == settled + 1,
+                (settled == 0 || truth.getFirst()) ? event.number() > settled : event.number() == settled + 1,
                 "delivers event " + event.number() + ", but its events and gaps so far end at " + settled);
         settled = event.number();
         group.reach(Mark.EVENT_DELIVERED);
