@@ -144,6 +144,8 @@ class LargeGroupIT {
     }
 
     private String wipe(ReplicaProcess replica) throws IOException {
+        // A log that still begins at the first batch could be replayed before a snapshot arrives.
+        await(() -> replicas.stream().allMatch(ReplicaProcess::hasCutItsLog));
         replica.kill();
         MoreFiles.deleteRecursively(replica.data, RecursiveDeleteOption.ALLOW_INSECURE);
         replica.start(DEFAULT_HEAP_MEBIBYTES);

@@ -86,6 +86,11 @@ final class ReplicaProcess {
         return new Metrics(get("metrics").orElse(""));
     }
 
+    /** Whether it has deleted the log segment with the first batch. */
+    boolean hasCutItsLog() {
+        return !data.resolve("log-0000000000000000").toFile().exists();
+    }
+
     long diskBytes() {
         return bytesOf(data.toFile());
     }
