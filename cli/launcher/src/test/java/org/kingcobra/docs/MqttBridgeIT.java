@@ -71,6 +71,7 @@ import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.server.KingCobra;
 import picocli.CommandLine;
 
 /** The promises of docs/how-to/bridge-mqtt.md, with a real broker. */
@@ -376,7 +377,7 @@ public final class MqttBridgeIT {
     void fourProcessesFuseAsOfflineDespiteLossAndAnOutageOfEverything(String file) throws IOException, UsageException {
         List<List<List<String>>> rounds = thermometers(file);
         Mosquitto broker = broker("allow_anonymous true");
-        ProcessGroup group = new ProcessGroup(Fusion.class, Durability.DURABLE);
+        ProcessGroup group = new ProcessGroup(KingCobra.class, Fusion.class, Durability.DURABLE);
         closer.register(group::close);
         group.startAll();
         replay(

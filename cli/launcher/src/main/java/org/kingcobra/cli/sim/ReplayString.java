@@ -18,6 +18,7 @@ final class ReplayString {
         }
         try {
             StandaloneWorkload.checkSupports(scenario.workload(), ScenarioOption.setIn(scenario));
+            StandaloneWorkload.named(scenario.workload()).ifPresent(own -> own.checkPlan(scenario));
             return scenario;
         } catch (IllegalArgumentException e) {
             throw new UsageException("cannot replay " + SafeText.of(text) + ": " + e.getMessage());
@@ -26,9 +27,7 @@ final class ReplayString {
 
     private static Scenario scenario(String text) throws UsageException {
         try {
-            Scenario scenario = Scenario.parse(text);
-            StandaloneWorkload.named(scenario.workload()).ifPresent(own -> own.checkPlan(scenario));
-            return scenario;
+            return Scenario.parse(text);
         } catch (IllegalArgumentException e) {
             throw new UsageException(
                     SafeText.of(text) + " is not a replay string: " + SafeText.line(String.valueOf(e.getMessage())));

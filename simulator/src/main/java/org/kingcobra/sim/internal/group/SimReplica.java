@@ -153,7 +153,10 @@ final class SimReplica {
 
     private ReplicaConfig config() {
         Replica replica = new Replica(
-                Membership.first(firstChain, budgets.counting(costs.metered(group.identities().keys())))
+                Membership.first(
+                                firstChain,
+                                budgets.counting(
+                                        costs.metered(group.identities().keys())))
                         .inHistory(group.identities().historyId()),
                 replicaId,
                 costs.metered(group.identities().replica(replicaId)));

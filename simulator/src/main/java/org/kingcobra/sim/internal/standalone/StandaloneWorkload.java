@@ -13,8 +13,8 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * A workload that builds its own group, and generates its own faults from the seed. Most invariants hold for one
- * history of one group with at most f faulty replicas, so a run that leaves those bounds cannot use the common group.
+ * A workload that drives its own run. Most invariants hold for one history of one group with at most f faulty
+ * replicas, so a run that leaves those bounds cannot be an ordinary schedule.
  * It rejects the options that it would ignore, and has no events for an observer. An implementation is listed in
  * {@code META-INF/services}.
  */
