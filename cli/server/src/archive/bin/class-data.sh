@@ -54,7 +54,7 @@ archiving_java() {
 dump_classes() (
     unset KINGCOBRA_CONFIG KINGCOBRA_KEY_PASSWORD
     set -- archiving_java "-XX:ErrorFile=$work/error"
-    "$@" "-XX:DumpLoadedClassList=$work/loaded" org.kingcobra.server.Rehearsal "$work/group" &&
+    "$@" "-XX:DumpLoadedClassList=$work/loaded" org.kingcobra.server.ClassDataTrainingRun "$work/group" &&
         grep -E "$archived" "$work/loaded" >"$work/classes" &&
         "$@" -Xshare:dump "-XX:SharedClassListFile=$work/classes" "-XX:SharedArchiveFile=$work/archive" &&
         "$@" -Xshare:on "-XX:SharedArchiveFile=$work/archive" -version &&

@@ -6,7 +6,7 @@ import org.kingcobra.court.CourtSettings.CaseTerms;
 import org.kingcobra.request.RequestId;
 
 /**
- * What the market or a service brings to {@link Procedure} to open a case.
+ * What the market or a service brings to {@link CaseProcedure} to open a case.
  *
  * @param request the disputed request of the market, whose warranty pays the seller's fees
  * @param commitment the claimant's commitment to its nonce, if it has sent one already

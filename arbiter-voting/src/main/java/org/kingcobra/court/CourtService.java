@@ -15,7 +15,7 @@ import org.kingcobra.court.CourtCommands.ListMembers;
 import org.kingcobra.court.CourtCommands.ListSuspended;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.LookUpRules;
-import org.kingcobra.court.Scores.ScoreKey;
+import org.kingcobra.court.MisbehaviorScores.ScoreKey;
 import org.kingcobra.fusion.service.ContractScore;
 import org.kingcobra.fusion.service.SensorAccused;
 import org.kingcobra.mac.DoubleSpend;
@@ -35,11 +35,11 @@ public final class CourtService implements StandingRegistry, MarketCourt {
     private final CourtSettings settings;
     private final Treasury treasury;
     private final Members members;
-    private final Availabilities availabilities;
+    private final MemberAvailability availabilities;
     private final Verdicts verdicts;
-    private final Scores scores;
+    private final MisbehaviorScores scores;
     private final Fees fees;
-    private final PriceNotes notes;
+    private final PriceOutlierDetector notes;
     private final Warranties warranties;
     private final TrackRecords records;
 
@@ -53,21 +53,21 @@ public final class CourtService implements StandingRegistry, MarketCourt {
         service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);
         treasury = new Treasury(service);
         members = new Members(service, settings, treasury, capacity);
-        availabilities = new Availabilities(service, members);
+        availabilities = new MemberAvailability(service, members);
         warranties = new Warranties(service, members);
         verdicts = new Verdicts(service, rules.authority(), members, treasury, warranties);
         records = new TrackRecords(service, members, verdicts);
-        scores = new Scores(service, verdicts::alarm);
+        scores = new MisbehaviorScores(service, verdicts::alarm);
         fees = new Fees(service, treasury);
-        notes = new PriceNotes(service, members);
+        notes = new PriceOutlierDetector(service, members);
 
         TradeSamples samples = new TradeSamples(service, members);
         DisputeWindows windows = new DisputeWindows(service, availabilities, scores, warranties, samples);
         TradeDisputes trades = new TradeDisputes(service, windows, samples, records, fees);
         ServiceDisputes disputes = new ServiceDisputes(service, members, records, fees, capacity.disputes());
-        var unusedProcedure = new Procedure(
-                service, rules.assumptions(), new Procedure.Parts(members, verdicts, fees, trades, disputes));
-        var unusedDeclines = new DeclineNotes(service, members, notes);
+        var unusedProcedure = new CaseProcedure(
+                service, rules.assumptions(), new CaseProcedure.Parts(members, verdicts, fees, trades, disputes));
+        var unusedDeclines = new RepeatedDeclineDetector(service, members, notes);
         var unusedCitations = new Citations(service, members);
         var unusedTree = new ReportingLines(service, members, availabilities);
 

@@ -27,11 +27,11 @@ final class ReportingLines {
 
     private final Definition service;
     private final Members members;
-    private final Availabilities availabilities;
+    private final MemberAvailability availabilities;
     private final ServiceCell<Ranking> ranking;
     private final ServiceCell<Boolean> isScheduled;
 
-    ReportingLines(Definition service, Members members, Availabilities availabilities) {
+    ReportingLines(Definition service, Members members, MemberAvailability availabilities) {
         this.service = service;
         this.members = members;
         this.availabilities = availabilities;
@@ -67,7 +67,7 @@ final class ReportingLines {
     private void schedule(Invocation call) {
         if (!isScheduled.get()) {
             isScheduled.set(true);
-            call.at(PriceNotes.nextDay(call), new Reorganisation());
+            call.at(PriceOutlierDetector.nextDay(call), new Reorganisation());
         }
     }
 

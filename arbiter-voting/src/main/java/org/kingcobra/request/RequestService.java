@@ -30,9 +30,9 @@ public final class RequestService {
 
     public static final String NAME = "request";
 
-    private final Registry registry;
-    private final RequestBook book;
-    private final Router router;
+    private final OfferCatalog registry;
+    private final RequestStore book;
+    private final SellerSelector router;
     private final Payments payments;
 
     private RequestService(Definition service, ClientId suggestionAuthority) {
@@ -47,11 +47,11 @@ public final class RequestService {
                 MarketStatus.MARKET_FULL,
                 MarketStatus.PAYMENT_NOT_HELD,
                 MarketStatus.PAYMENT_NOT_RELEASED);
-        registry = new Registry(service);
-        book = new RequestBook(service);
-        router = new Router(service, book, registry);
+        registry = new OfferCatalog(service);
+        book = new RequestStore(service);
+        router = new SellerSelector(service, book, registry);
         payments = new Payments(service);
-        var unusedRequests = new Requests(service, book, registry, router, payments);
+        var unusedRequests = new RequestLifecycle(service, book, registry, router, payments);
         service.retainEvents(MarketLimits.EVENTS, MarketLimits.EVENT_BYTES);
 
         var unusedTopics = new Topics(service);

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.request.Registry.EnvelopeDigests;
+import org.kingcobra.request.OfferCatalog.EnvelopeDigests;
 
 class EnvelopeDigestsTest {
     private final EnvelopeDigests digests = new EnvelopeDigests();

@@ -38,7 +38,7 @@ public final class BenchRun {
     /** This is so long that a busy machine causes no leader change during a measurement. */
     private static final int LEADER_TIMEOUT_MILLIS = 60_000;
 
-    private final Scale scale;
+    private final MeasurementScale scale;
     private final String engine;
     private final List<String> only;
     private final Consumer<List<String>> summary;
@@ -47,7 +47,11 @@ public final class BenchRun {
 
     /** The summary receives its three sentences as soon as they are known. */
     public BenchRun(
-            Scale scale, String engine, List<String> only, Consumer<String> progress, Consumer<List<String>> summary) {
+            MeasurementScale scale,
+            String engine,
+            List<String> only,
+            Consumer<String> progress,
+            Consumer<List<String>> summary) {
         this.engine = engine;
         this.only = only;
         this.scale = scale;
@@ -82,10 +86,10 @@ public final class BenchRun {
         return figures;
     }
 
-    /** Measures the entrants in turns. The last one is KingCobra. */
-    List<BenchRow> contest(InterleavedRuns.Entrant... entrants) {
-        List<InterleavedRuns.Entrant> all = new ArrayList<>(List.of(entrants));
-        all.removeIf(entrant -> !wants(entrant.name()));
+    /** Measures the systems in turns. The last one is KingCobra. */
+    List<BenchRow> contest(InterleavedRuns.MeasuredSystem... systems) {
+        List<InterleavedRuns.MeasuredSystem> all = new ArrayList<>(List.of(systems));
+        all.removeIf(system -> !wants(system.name()));
         return new InterleavedRuns(all).run(scale.pace(), progress);
     }
 
@@ -97,7 +101,7 @@ public final class BenchRun {
         progress.accept(what);
     }
 
-    Scale scale() {
+    MeasurementScale scale() {
         return scale;
     }
 

@@ -17,7 +17,7 @@ import org.kingcobra.bench.compare.GroupSpec.Kind;
 import org.kingcobra.bench.compare.Traffic;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.InterleavedRuns;
-import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.MeasuredSystem;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.WarmUp;
@@ -272,23 +272,23 @@ public final class Comparison implements AutoCloseable {
         List<Candidate> chosen =
                 candidates.stream().filter(each -> benchRun.wants(each.name())).toList();
         WindowPlan pace = new WindowPlan(windows, benchRun.scale().pace().windowMillis(), 0);
-        List<Entrant> entrants = new ArrayList<>();
+        List<MeasuredSystem> systems = new ArrayList<>();
         for (Candidate each : chosen) {
             BenchJvm jvm = jvm(each.rival());
             boolean spansTerms = each.traffic() == Traffic.TERM || each.traffic() == Traffic.ROTATION;
             String unit = each.traffic() == Traffic.TRANSFERS ? TransferSection.UNIT : "operations";
             benchRun.report("warming up " + each.name());
             WarmUp.run(
-                    new Entrant(
+                    new MeasuredSystem(
                             each.name(),
                             title,
                             unit,
                             jvm.load(each.group(), spansTerms ? Traffic.CLOSED : each.traffic(), clients)),
                     pace.windowNanos());
-            entrants.add(new Entrant(each.name(), title, unit, jvm.load(each.group(), each.traffic(), clients)));
+            systems.add(new MeasuredSystem(each.name(), title, unit, jvm.load(each.group(), each.traffic(), clients)));
         }
         List<BenchRow> rows = new ArrayList<>();
-        for (BenchRow row : new InterleavedRuns(entrants).run(pace, benchRun::report)) {
+        for (BenchRow row : new InterleavedRuns(systems).run(pace, benchRun::report)) {
             GroupSpec group = chosen.get(rows.size()).group();
             rows.add(row.with(ImmutableMap.of(
                     "clients", clients, "replicas", group.replicas(), "linkMillis", group.linkMillis())));

@@ -25,12 +25,12 @@ final class FuseSection {
     }
 
     private static Stream<BenchRow> measure(Gate gate, BenchRun benchRun) {
-        InterleavedRuns.Entrant entrant = new InterleavedRuns.Entrant(
+        InterleavedRuns.MeasuredSystem system = new InterleavedRuns.MeasuredSystem(
                 "fuse-" + gate.sensors(),
                 "fusions, N " + gate.sensors() + " tau " + gate.tau(),
                 "fusions",
                 new Fusing(new FusionRounds(gate.sensors(), gate.tau())));
-        return benchRun.contest(entrant).stream().map(row -> row.against("gate", gate.perSecond()));
+        return benchRun.contest(system).stream().map(row -> row.against("gate", gate.perSecond()));
     }
 
     /** Fuses one round after the other. */

@@ -16,7 +16,7 @@ import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.CpuTime;
-import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.MeasuredSystem;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.PacedLoad;
 import org.kingcobra.bench.measure.Pipeline;
@@ -72,9 +72,9 @@ public final class ProcessSection implements Supplier<List<Mount>> {
             var unused = processes.startAll();
             List<BenchRow> rows = new ArrayList<>();
             int payloadBytes = benchRun.scale().payloadBytes();
-            List<Entrant> near = entrants("embedded-", durability, payloadBytes, embedded::client);
-            List<Entrant> far =
-                    entrants("tls-", durability, payloadBytes, identity -> processes.client(identity, options));
+            List<MeasuredSystem> near = systems("embedded-", durability, payloadBytes, embedded::client);
+            List<MeasuredSystem> far =
+                    systems("tls-", durability, payloadBytes, identity -> processes.client(identity, options));
             for (int i = 0; i < near.size(); i++) {
                 benchRun.report("warming up the four processes");
                 var unusedWindow = far.get(i)
@@ -89,7 +89,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
         }
     }
 
-    private static List<Entrant> entrants(
+    private static List<MeasuredSystem> systems(
             String deployment, Durability durability, int payloadBytes, Function<Identity, Client> connect) {
         String prefix = durability == Durability.ASYNC ? deployment + "async-" : deployment;
         List<Client> clients = Stream.generate(Identities::generate)
@@ -97,7 +97,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
                 .map(connect)
                 .toList();
         Runnable call = EchoService.calling(clients.get(0), payloadBytes);
-        Entrant latency = new Entrant(
+        MeasuredSystem latency = new MeasuredSystem(
                 prefix + "closed",
                 "closed loop, 1 client, " + payloadBytes + " B, " + durability,
                 "operations",
@@ -107,13 +107,13 @@ public final class ProcessSection implements Supplier<List<Mount>> {
         }
         Pipeline.Shape coalesced = TransferSection.COALESCED;
         return List.of(
-                new Entrant(
+                new MeasuredSystem(
                         prefix + "pipelined",
                         "pipelined, 1 operation a request, " + payloadBytes + " B, DURABLE",
                         "operations",
                         withoutCpu(new Pipeline(BenchRun.PIPELINED, EchoService.sending(clients, payloadBytes)))),
                 latency,
-                new Entrant(
+                new MeasuredSystem(
                         prefix + "transfers-4000",
                         "transfers, 4000 in a signed envelope, DURABLE",
                         TransferSection.UNIT,

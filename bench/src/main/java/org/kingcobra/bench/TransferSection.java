@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.MeasuredSystem;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.peer.TemporaryFolder;
 import org.kingcobra.bft.Durability;
@@ -29,7 +29,7 @@ final class TransferSection {
         try (ReplicaGroup group = benchRun.group(BenchRun.CLIENT, CoinHolders.ledger())) {
             Wallets wallets = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
-                rows.addAll(benchRun.contest(new Entrant(
+                rows.addAll(benchRun.contest(new MeasuredSystem(
                         "ours-transfers-" + shape.operations(),
                         title(shape),
                         UNIT,
@@ -53,7 +53,7 @@ final class TransferSection {
                         CoinHolders.ledger())) {
             Wallets wallets = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
-                rows.addAll(benchRun.contest(new Entrant(
+                rows.addAll(benchRun.contest(new MeasuredSystem(
                         "ours-durable-" + shape.operations(),
                         title(shape) + ", DURABLE on " + folder.fileSystem(),
                         UNIT,

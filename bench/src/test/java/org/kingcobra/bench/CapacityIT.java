@@ -36,7 +36,10 @@ class CapacityIT {
     }
 
     private static void measure(String expectedFigure, Function<BenchRun, List<BenchRow>> section) {
-        Scale scale = (COINS < Scale.FULL.coins() ? Scale.QUICK : Scale.FULL).with(null, COINS);
+        MeasurementScale scale = (COINS < MeasurementScale.FULL.coins()
+                        ? MeasurementScale.QUICK
+                        : MeasurementScale.FULL)
+                .with(null, COINS);
         Machine machine = Machine.here();
         BenchRun run = new BenchRun(scale, "smart", List.of(), progress -> {}, summary -> {});
         List<BenchRow> rows = section.apply(run);

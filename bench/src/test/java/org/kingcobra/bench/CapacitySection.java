@@ -36,7 +36,7 @@ final class CapacitySection {
     static final double MEBIBYTE = 1 << 20;
 
     private final BenchRun benchRun;
-    private final Scale scale;
+    private final MeasurementScale scale;
     private final long transfersWanted;
     private long transfers;
 

@@ -54,7 +54,7 @@ final class EndlessSection {
     private static final int PADDINGS_A_SAMPLE = 16;
 
     private final BenchRun benchRun;
-    private final Scale scale;
+    private final MeasurementScale scale;
     private final List<Window> windows = new ArrayList<>();
     private final long transfersWanted;
     private long transfers;

@@ -28,7 +28,7 @@ public record Consent(
         ClientId key,
         ByteString signature,
         ByteString vote) {
-    private static final PublicNote FORM = new PublicNote(
+    private static final PartyDocumentText FORM = new PartyDocumentText(
             "kingcobra consent 1", List.of("party", "successor", "batch", "state", "key", "signature", "vote"));
 
     /**
@@ -55,7 +55,7 @@ public record Consent(
                         new Digest(ByteString.fromHex(values.next())),
                         Long.parseLong(values.next()),
                         new Digest(ByteString.fromHex(values.next())),
-                        PublicNote.key(values.next()),
+                        PartyDocumentText.key(values.next()),
                         ByteString.fromHex(values.next()),
                         ByteString.fromHex(values.next())),
                 Consent::text);

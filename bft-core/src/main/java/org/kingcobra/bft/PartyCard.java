@@ -35,7 +35,7 @@ public record PartyCard(
         Instant made,
         ByteString signature,
         ByteString replicaSignature) {
-    private static final PublicNote FORM = new PublicNote(
+    private static final PartyDocumentText FORM = new PartyDocumentText(
             "kingcobra party card 1",
             List.of("party", "key", "replicaKey", "address", "standby", "made", "signature", "replicaSignature"));
 
@@ -98,7 +98,9 @@ public record PartyCard(
                 words.size() == 3 || text.equals("none"), "expected the standby's key, address and signature, or none");
         return words.size() == 3
                 ? Optional.of(new Standby(
-                        PublicNote.key(words.get(0)), Address.parse(words.get(1)), ByteString.fromHex(words.get(2))))
+                        PartyDocumentText.key(words.get(0)),
+                        Address.parse(words.get(1)),
+                        ByteString.fromHex(words.get(2))))
                 : Optional.empty();
     }
 
@@ -112,8 +114,8 @@ public record PartyCard(
                 file,
                 values -> new PartyCard(
                         values.next(),
-                        PublicNote.key(values.next()),
-                        PublicNote.key(values.next()),
+                        PartyDocumentText.key(values.next()),
+                        PartyDocumentText.key(values.next()),
                         Address.parse(values.next()),
                         standbyOf(values.next()),
                         Instant.parse(values.next()),

@@ -62,7 +62,7 @@ public final class BoxFusion {
         List<Interval> axes = new ArrayList<>();
         int overlapLimit = present.size();
         for (int axis = 0; axis < dimensions; axis++) {
-            FusionScratch scratch = fuseAxis(parameters, present, axis);
+            FusionWorkspace scratch = fuseAxis(parameters, present, axis);
             overlapLimit = Math.min(overlapLimit, scratch.maxOverlap());
             if (overlapLimit < parameters.needed()) {
                 return noQuorum(parameters, present.size(), overlapLimit);
@@ -73,10 +73,10 @@ public final class BoxFusion {
         return new Fused(new Box(axes), tightness, overlapLimit, present.size());
     }
 
-    private static FusionScratch fuseAxis(FusionParameters parameters, List<Box> present, int axis) {
+    private static FusionWorkspace fuseAxis(FusionParameters parameters, List<Box> present, int axis) {
         long[] lows = present.stream().mapToLong(box -> box.axis(axis).lo()).toArray();
         long[] highs = present.stream().mapToLong(box -> box.axis(axis).hi()).toArray();
-        FusionScratch scratch = new FusionScratch(parameters.sensors());
+        FusionWorkspace scratch = new FusionWorkspace(parameters.sensors());
         scratch.fuse(parameters, lows, highs, lows.length, Estimator.BOUNDS_MIDPOINT);
         return scratch;
     }

@@ -42,12 +42,12 @@ public final class BrooksIyengar {
      * @throws IllegalArgumentException unless there is exactly one report for each sensor
      */
     public static FusionResult fuse(FusionParameters parameters, List<SensorReport> reports, Estimator estimator) {
-        return fuse(parameters, reports, estimator, new FusionScratch(parameters.sensors()));
+        return fuse(parameters, reports, estimator, new FusionWorkspace(parameters.sensors()));
     }
 
     /** As {@link #fuse(FusionParameters, List, Estimator)}, with a workspace that many rounds may share. */
     public static FusionResult fuse(
-            FusionParameters parameters, List<SensorReport> reports, Estimator estimator, FusionScratch scratch) {
+            FusionParameters parameters, List<SensorReport> reports, Estimator estimator, FusionWorkspace scratch) {
         Round round = new Round(parameters, reports);
         int missing = round.missing();
         if (missing > parameters.tau()) {
@@ -69,12 +69,12 @@ public final class BrooksIyengar {
     /** The estimate of a round before rounding; empty unless the round fuses. */
     public static Optional<Rational> exactEstimate(
             FusionParameters parameters, List<SensorReport> reports, Estimator estimator) {
-        FusionScratch scratch = new FusionScratch(parameters.sensors());
+        FusionWorkspace scratch = new FusionWorkspace(parameters.sensors());
         FusionResult result = fuse(parameters, reports, estimator, scratch);
         return result.outcome() == Outcome.FUSED ? Optional.of(scratch.exactEstimate()) : Optional.empty();
     }
 
-    private static Fused fused(FusionParameters parameters, Round round, Estimate estimate, FusionScratch scratch) {
+    private static Fused fused(FusionParameters parameters, Round round, Estimate estimate, FusionWorkspace scratch) {
         List<Accused> accused = round.accusedGiven(scratch);
         SelfCheck.check(
                 accused.size() + round.missing() <= parameters.tau(),

@@ -57,7 +57,7 @@ final class Round {
     /**
      * The provably faulty sensors, and those whose reading meets no qualifying point of the fusion in {@code scratch}.
      */
-    List<Accused> accusedGiven(FusionScratch scratch) {
+    List<Accused> accusedGiven(FusionWorkspace scratch) {
         List<Accused> accused = new ArrayList<>(proven);
         for (int i = 0; i < present; i++) {
             if (scratch.isDisjointFromRegions(lows[i], highs[i])) {

@@ -19,14 +19,14 @@ class DetectionGoalsTest {
     /** Counts sensors out of runs in which the last {@code tau} have a common bias, in sigmas by round. */
     private static final class Fleet {
         private final FusionParameters parameters;
-        private final FusionScratch scratch;
+        private final FusionWorkspace scratch;
         private final Random noise;
         private final long[] lows;
         private final long[] highs;
 
         Fleet(int sensors, long seed) {
             parameters = new FusionParameters(sensors, sensors / 4);
-            scratch = new FusionScratch(sensors);
+            scratch = new FusionWorkspace(sensors);
             noise = new Random(seed);
             lows = new long[sensors];
             highs = new long[sensors];
@@ -128,7 +128,7 @@ class DetectionGoalsTest {
             int tau = random.nextInt((sensors - 1) / 2 + 1);
             int faultySensors = random.nextInt(tau + 1);
             FusionParameters parameters = new FusionParameters(sensors, tau);
-            FusionScratch scratch = new FusionScratch(sensors);
+            FusionWorkspace scratch = new FusionWorkspace(sensors);
             long[] lows = new long[sensors];
             long[] highs = new long[sensors];
             for (int round = 0; round < 50; round++) {

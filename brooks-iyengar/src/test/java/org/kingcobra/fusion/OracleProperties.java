@@ -146,7 +146,7 @@ class OracleProperties {
         int absent = Math.floorMod(seed, sample.tau() + 1);
         List<Interval> present = sample.readings().subList(absent, sample.sensors());
         List<Region> expected = NaiveOracle.regions(present, sample.needed());
-        FusionScratch scratch = new FusionScratch(sample.sensors());
+        FusionWorkspace scratch = new FusionWorkspace(sample.sensors());
         Outcome outcome = scratch.fuse(
                 new FusionParameters(sample.sensors(), sample.tau()),
                 present.stream().mapToLong(Interval::lo).toArray(),

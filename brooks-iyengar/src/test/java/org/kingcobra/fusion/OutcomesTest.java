@@ -169,7 +169,7 @@ class OutcomesTest {
             Long.MAX_VALUE
         };
         FusionParameters one = new FusionParameters(1, 0);
-        FusionScratch scratch = new FusionScratch(1);
+        FusionWorkspace scratch = new FusionWorkspace(1);
         for (long lo : ends) {
             for (long hi : ends) {
                 long[] lows = {lo};
@@ -202,6 +202,6 @@ class OutcomesTest {
         assertThrows(IllegalArgumentException.class, () -> BrooksIyengar.fuse(three, two, Estimator.MEDIAN));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> new FusionScratch(2).fuse(three, new long[3], new long[3], 3, Estimator.MEDIAN));
+                () -> new FusionWorkspace(2).fuse(three, new long[3], new long[3], 3, Estimator.MEDIAN));
     }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.internal.ledger.Places;
+import org.kingcobra.mac.internal.ledger.TableQuota;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
@@ -27,7 +27,7 @@ record Escrow(
         String reference,
         long account) {
     Escrow(int payer, ClientId payee, List<Long> coins, long deadlineMicros) {
-        this(payer, payee, coins, deadlineMicros, List.of(), /* isManaged= */ false, "", Places.NO_PARTY);
+        this(payer, payee, coins, deadlineMicros, List.of(), /* isManaged= */ false, "", TableQuota.NO_PARTY);
     }
 
     Escrow with(List<Long> moreLocked) {

@@ -16,7 +16,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.mac.Framed.MalformedCommandException;
+import org.kingcobra.mac.FramedCommand.MalformedCommandException;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
@@ -63,7 +63,7 @@ public final class LedgerService implements Service, StakeRegistry {
     private final Escrows escrows;
     private final CoinIndex index;
     private final TransactionCommands transactionCommands;
-    private final Reaper reaper;
+    private final CoinReaper reaper;
     private final QueryHandler queries;
     private final PaymentBook book;
 
@@ -88,7 +88,7 @@ public final class LedgerService implements Service, StakeRegistry {
         transfers = new Transfers(state, rule, columns);
 
         ChangeMaker change = new ChangeMaker(state, space);
-        reaper = new Reaper(state, rule, space);
+        reaper = new CoinReaper(state, rule, space);
         index = new CoinIndex(state, change, reaper, service);
         escrows = new Escrows(state, index, service);
         book = new PaymentBook(state, service);
@@ -180,7 +180,7 @@ public final class LedgerService implements Service, StakeRegistry {
     public Reply apply(Ordered command, Context context) {
         try {
             state.books.undone(); // A call by a service above may have thrown.
-            Reply reply = transfer(Framed.read(command.payload()), command, context);
+            Reply reply = transfer(FramedCommand.read(command.payload()), command, context);
             if (reply.effective()) {
                 state.books.balance();
             }
@@ -200,7 +200,8 @@ public final class LedgerService implements Service, StakeRegistry {
         return "Transfer";
     }
 
-    private Reply transfer(Framed framed, Ordered command, Context context) throws InvalidProtocolBufferException {
+    private Reply transfer(FramedCommand framed, Ordered command, Context context)
+            throws InvalidProtocolBufferException {
         boolean isBatch = framed.field() == LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER;
         if (!isBatch && framed.field() != LedgerCommand.TRANSFER_FIELD_NUMBER) {
             throw new MalformedCommandException(LedgerReason.NOT_A_TRANSFER.with(framed.field()));

@@ -14,12 +14,12 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.bft.verify.OfflineVerifier;
-import org.kingcobra.mac.internal.ledger.Arrivals;
-import org.kingcobra.mac.internal.ledger.CoinRun;
 import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.internal.ledger.HopHistory;
 import org.kingcobra.mac.internal.ledger.Participants;
-import org.kingcobra.mac.internal.ledger.Places;
+import org.kingcobra.mac.internal.ledger.ReceivedCoinRanges;
+import org.kingcobra.mac.internal.ledger.TableQuota;
+import org.kingcobra.mac.internal.ledger.TransferRun;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
 
@@ -43,10 +43,10 @@ final class LedgerState {
 
     final LedgerConfiguration configuration;
     final Coins coins;
-    final Arrivals arrivals;
+    final ReceivedCoinRanges arrivals;
     final HopHistory hops;
     final Participants participants;
-    final Books books;
+    final ConservationCheck books;
     final WorkMeter work;
     private final long[] denominations;
     private final Journal journal;
@@ -68,10 +68,10 @@ final class LedgerState {
         journal = state.journal();
         state.cell("configuration", LedgerConfiguration.CODEC, configuration);
         coins = new Coins(service);
-        arrivals = new Arrivals(coins, service);
+        arrivals = new ReceivedCoinRanges(coins, service);
         hops = new HopHistory(state);
         participants = new Participants(state);
-        books = new Books(service, participants, configuration.supplyCap());
+        books = new ConservationCheck(service, participants, configuration.supplyCap());
         work = state.work();
         periodEnds = state.cell("period.ends", Codec.LONG, 0L);
         periodHop = state.cell("period.hop", Codec.LONG, 1L);
@@ -108,7 +108,7 @@ final class LedgerState {
     }
 
     /** How many coins at the start of a run may move in this period, to participants that have a number. */
-    int mayMove(CoinRun run, int count) {
+    int mayMove(TransferRun run, int count) {
         long firstHop = periodHop.get();
         int movesMax = configuration.budget().coinMoves();
         for (int i = 0; i < count; i++) {
@@ -151,7 +151,7 @@ final class LedgerState {
         return denominations[coins.denomination(serial)];
     }
 
-    long value(CoinRun run, int i) {
+    long value(TransferRun run, int i) {
         return denominations[run.denomination(i)];
     }
 
@@ -170,7 +170,7 @@ final class LedgerState {
      * may take any place, because the quota of permits bounds their number.
      */
     boolean admitsNewcomer(ClientId key) {
-        Places places = participants.places();
+        TableQuota places = participants.places();
         if (!journal.storage().accounts().of(key).equals(key)) {
             return places.taken() < places.capacity();
         }
@@ -210,7 +210,7 @@ final class LedgerState {
     }
 
     private boolean leavesFree(int newCoins, int parts) {
-        Places places = coins.places();
+        TableQuota places = coins.places();
         return places.taken() + coins.placesFor(newCoins)
                 <= places.capacity() - places.capacity() / RESERVE_PARTS * parts;
     }
@@ -230,7 +230,7 @@ final class LedgerState {
     }
 
     /** As {@link #move} for the first {@code count} transfers of a run. */
-    void moveAll(CoinRun run, int count, HopHistory.Stamp stamp, int firstElement) {
+    void moveAll(TransferRun run, int count, HopHistory.Stamp stamp, int firstElement) {
         coins.moveAll(run, count, hops.appendAll(run, count, stamp, firstElement), periodHop.get());
         for (int i = 0; i < count; i++) {
             arrivals.add(run.receiver(i), run.serial(i), 1, firstElement + i);

@@ -277,7 +277,7 @@ public final class MacClient {
      * with evidence, not refused. Finding an old double spend may take one more read for each 128 hops since.
      */
     public CompletableFuture<Answer<Redeemed>> redeem(PaymentSlip slip) {
-        return new Redemption(client, slip).run();
+        return new SlipRedemption(client, slip).run();
     }
 
     /** The value that a participant can spend. */

@@ -13,7 +13,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.mac.internal.ledger.Places;
+import org.kingcobra.mac.internal.ledger.TableQuota;
 
 /** Handles the payments and holds of {@link Money}. */
 final class PaymentCommands {
@@ -25,14 +25,14 @@ final class PaymentCommands {
     private final EscrowCommands escrowCommands;
     private final CoinIndex index;
     private final ChangeMaker change;
-    private final Reaper reaper;
+    private final CoinReaper reaper;
 
     PaymentCommands(
             LedgerState state,
             EscrowCommands escrowCommands,
             CoinIndex index,
             ChangeMaker change,
-            Reaper reaper,
+            CoinReaper reaper,
             Definition service) {
         this.grants = service.map("grants", Integer.class, Boolean.class);
         this.state = state;
@@ -165,7 +165,7 @@ final class PaymentCommands {
                 List.of(),
                 /* isManaged= */ true,
                 terms.reference(),
-                Places.NO_PARTY);
+                TableQuota.NO_PARTY);
         escrowCommands.require(escrowCommands.hold(id, escrow, stamp(call)), escrow);
         return new Money.Held(id, state.value(coins), coins.size());
     }

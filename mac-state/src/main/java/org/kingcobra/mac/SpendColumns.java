@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.Framed.MalformedCommandException;
+import org.kingcobra.mac.FramedCommand.MalformedCommandException;
 import org.kingcobra.mac.wire.Transfer;
 
 /**

@@ -1,7 +1,7 @@
 package org.kingcobra.mac;
 
-import org.kingcobra.mac.internal.ledger.CoinRun;
 import org.kingcobra.mac.internal.ledger.Coins;
+import org.kingcobra.mac.internal.ledger.TransferRun;
 
 /**
  * Validates a single coin transfer without changing any state. It checks the coin, its transfer count (hop) and the
@@ -59,7 +59,7 @@ class TransferRule {
      *
      * @param from the run's offset in the columns
      */
-    int allowed(int signer, CoinRun run, int count, SpendColumns columns, int from) {
+    int allowed(int signer, TransferRun run, int count, SpendColumns columns, int from) {
         int movable = state.mayMove(run, count);
         for (int i = 0; i < movable; i++) {
             int position = run.position(i);

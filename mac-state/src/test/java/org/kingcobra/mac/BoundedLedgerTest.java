@@ -35,7 +35,7 @@ import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Retire;
-import org.kingcobra.mac.internal.ledger.Rolls;
+import org.kingcobra.mac.internal.ledger.CoinLocator;
 
 /** Each command, repeated with ever new arguments, ends in a level state or in a refusal that the metrics announce. */
 class BoundedLedgerTest {
@@ -114,7 +114,8 @@ class BoundedLedgerTest {
             assertEquals(2_500, ledger.runAsService(MINT.id(), new Money.Burn(2_500)));
             nextDay();
         }
-        assertEquals((old.size() + 1L) * Rolls.BYTES, ledger.usage("coins").bytes());
+        assertEquals(
+                (old.size() + 1L) * CoinLocator.BYTES, ledger.usage("coins").bytes());
         assertEquals(
                 old,
                 Lists.transform(

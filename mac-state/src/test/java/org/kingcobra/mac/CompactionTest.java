@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Accounts;
 import org.kingcobra.mac.LedgerQueries.HeldCoin;
-import org.kingcobra.mac.internal.ledger.Rolls;
+import org.kingcobra.mac.internal.ledger.CoinLocator;
 
 /** A hostile party tries to keep a coin alive in every roll, while another party pays it. */
 class CompactionTest {
@@ -61,12 +61,12 @@ class CompactionTest {
     void timeAloneEmptiesTheSparseRollsOfACrowdedTable() {
         for (int roll = 0; roll < 48; roll++) {
             ledger.mint(1, 1, key(roll));
-            ledger.mint(1, Rolls.COINS - 1, Money.account(Listener.TAG));
-            ledger.runAsService(PAYER, new Money.Burn(Rolls.COINS - 1));
+            ledger.mint(1, CoinLocator.COINS - 1, Money.account(Listener.TAG));
+            ledger.runAsService(PAYER, new Money.Burn(CoinLocator.COINS - 1));
         }
-        ledger.pure.journal.storage().assumeHeap(8L * 64 * Rolls.BYTES);
+        ledger.pure.journal.storage().assumeHeap(8L * 64 * CoinLocator.BYTES);
         ledger.pure.advanceTo(PAYER, DAY_MICROS);
-        assertEquals(32L * Rolls.BYTES, ledger.usage("coins").bytes());
+        assertEquals(32L * CoinLocator.BYTES, ledger.usage("coins").bytes());
         assertEquals(List.of(), ledger.pure.restored().ledger.audit());
     }
 
@@ -75,17 +75,17 @@ class CompactionTest {
     void theAdvanceAfterARefundEmptiesTheRollsThatItHasUnlocked() {
         for (int roll = 0; roll < 48; roll++) {
             ledger.mint(1, 1, HOSTILE);
-            Spend spend = new Spend(new CoinId(Rolls.firstSerial(roll)), 0, PAYER);
+            Spend spend = new Spend(new CoinId(CoinLocator.firstSerial(roll)), 0, PAYER);
             ledger.run(HOSTILE, new LedgerCommands.OpenEscrow(List.of(spend), ledger.pure.nowMicros() + DAY_MICROS));
-            ledger.mint(1, Rolls.COINS - 1, Money.account(Listener.TAG));
-            ledger.runAsService(PAYER, new Money.Burn(Rolls.COINS - 1));
+            ledger.mint(1, CoinLocator.COINS - 1, Money.account(Listener.TAG));
+            ledger.runAsService(PAYER, new Money.Burn(CoinLocator.COINS - 1));
         }
-        ledger.pure.journal.storage().assumeHeap(8L * 64 * Rolls.BYTES);
+        ledger.pure.journal.storage().assumeHeap(8L * 64 * CoinLocator.BYTES);
         ledger.pure.advanceTo(PAYER, 2 * DAY_MICROS);
         assertEquals(48, ledger.pure.ledger.balance(HOSTILE));
-        assertEquals(48L * Rolls.BYTES, ledger.usage("coins").bytes());
+        assertEquals(48L * CoinLocator.BYTES, ledger.usage("coins").bytes());
         ledger.pure.advanceTo(PAYER, 2 * DAY_MICROS + 1);
-        assertEquals(32L * Rolls.BYTES, ledger.usage("coins").bytes());
+        assertEquals(32L * CoinLocator.BYTES, ledger.usage("coins").bytes());
     }
 
     /** Transferred coins are not listed, so the four rolls of one request rarely hold two that can be merged. */
@@ -93,12 +93,12 @@ class CompactionTest {
     @Tag("full")
     void timeAloneMakesRoomInATableThatIsFullOfTransferredDust() {
         int rolls = 256;
-        int count = rolls * Rolls.COINS - 1;
+        int count = rolls * CoinLocator.COINS - 1;
         ledger.mint(1_000_000_000, PAYER);
         for (int i = 0; i < count; i++) {
             ledger.mint(1, 1, key(i % 400));
         }
-        ledger.pure.journal.storage().assumeHeap(8L * rolls * Rolls.BYTES);
+        ledger.pure.journal.storage().assumeHeap(8L * rolls * CoinLocator.BYTES);
         Money.Pay pay = new Money.Pay(key(0), 123_456_789);
         for (int second = 1; second <= 10; second++) {
             ledger.pure.advanceTo(PAYER, DAY_MICROS + second * 1_000_000L);
@@ -108,7 +108,7 @@ class CompactionTest {
     }
 
     private void attack(Pin pin, int parties, int rolls, int roundsPerTick) {
-        ledger.pure.journal.storage().assumeHeap(8L * rolls * Rolls.BYTES);
+        ledger.pure.journal.storage().assumeHeap(8L * rolls * CoinLocator.BYTES);
         ledger.pure.journal.storage().shareAmong(new Accounts() {
             @Override
             public ClientId of(ClientId key) {
@@ -145,7 +145,7 @@ class CompactionTest {
                 case WITH_AN_UNOWNED_KEY, IN_ESCROW -> key(0);
             };
             List<Spend> spend = List.of(new Spend(coin.id(), coin.hop(), receiver));
-            if (!pinned.add(Rolls.of(coin.id().serial())) && pin != Pin.ALL_COINS_WITH_MANY_KEYS) {
+            if (!pinned.add(CoinLocator.of(coin.id().serial())) && pin != Pin.ALL_COINS_WITH_MANY_KEYS) {
                 ledger.send(HOSTILE, LedgerCommands.Retire.of(spend));
             } else if (pin == Pin.IN_ESCROW) {
                 ledger.send(HOSTILE, new LedgerCommands.OpenEscrow(spend, ledger.pure.nowMicros() + 30 * DAY_MICROS));

@@ -98,7 +98,7 @@ class DecoderProperties {
             }
         }
         SpendColumns columns = new SpendColumns();
-        Framed framed = Framed.read(
+        FramedCommand framed = FramedCommand.read(
                 LedgerCommand.newBuilder().setTransferBatch(transfer).build().toByteString());
         columns.read(framed.body());
         List<Long> coins = new ArrayList<>();

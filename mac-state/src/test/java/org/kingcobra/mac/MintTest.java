@@ -55,7 +55,7 @@ class MintTest {
         cast.harness.advanceTo(1);
         cast.done(ALICE, Retire.of(List.of(Cast.spend(1, 0, ALICE))));
         assertEquals(0, cast.ledger().supply().reaped());
-        cast.harness.advanceTo(1 + Reaper.INTERVAL_MICROS);
+        cast.harness.advanceTo(1 + CoinReaper.INTERVAL_MICROS);
         assertEquals(10, cast.ledger().supply().reaped());
     }
 

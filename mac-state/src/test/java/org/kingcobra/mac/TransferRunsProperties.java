@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Retire;
-import org.kingcobra.mac.internal.ledger.CoinRun;
+import org.kingcobra.mac.internal.ledger.TransferRun;
 import org.kingcobra.mac.wire.LedgerCommand;
 
 class TransferRunsProperties {
@@ -33,7 +33,7 @@ class TransferRunsProperties {
     private final PureLedger inRuns = new PureLedger(FEW_MOVES, TransferRule::new);
     private final PureLedger oneByOne = new PureLedger(FEW_MOVES, state -> new TransferRule(state) {
         @Override
-        int allowed(int signer, CoinRun run, int count, SpendColumns columns, int from) {
+        int allowed(int signer, TransferRun run, int count, SpendColumns columns, int from) {
             return 0;
         }
     });
@@ -57,7 +57,7 @@ class TransferRunsProperties {
         assertEquals(LedgerCommand.parseFrom(command).toByteString(), command);
         assertEquals(spends, LedgerCommands.spends(command));
         SpendColumns read = new SpendColumns();
-        read.read(Framed.read(command).body());
+        read.read(FramedCommand.read(command).body());
         assertEquals(
                 spends,
                 IntStream.range(0, read.count())

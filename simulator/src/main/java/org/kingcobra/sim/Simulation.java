@@ -9,7 +9,7 @@ import org.kingcobra.sim.internal.group.FaultFreeRuns;
 import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.group.SlowDiskRuns;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
-import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.internal.plan.SwarmParameters;
 import org.kingcobra.sim.internal.standalone.ScenarioOption;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.internal.workload.MapWorkload;
@@ -82,7 +82,8 @@ public final class Simulation {
      */
     public static Scenario generate(long seed, int replicas, Workload workload, Geography geography) {
         RandomStream random = RandomStream.named(seed, "scenario");
-        Swarm swarm = Swarm.draw(random, replicas, ROUND_TRIPS_PER_TIMEOUT * geography.roundTripMicrosMax());
+        SwarmParameters swarm =
+                SwarmParameters.draw(random, replicas, ROUND_TRIPS_PER_TIMEOUT * geography.roundTripMicrosMax());
 
         FaultPlan plan = PlanGenerator.generate(random, swarm);
         plan = PlanGenerator.withExcesses(RandomStream.named(seed, "excesses"), swarm, plan);
@@ -94,8 +95,8 @@ public final class Simulation {
                 .seed(seed)
                 .workload(workload.name())
                 .settings(swarm.settings()
-                        .with(Swarm.shortcuts(RandomStream.named(seed, "shortcuts")))
-                        .withDeferralBytesMax(Swarm.deferralBytesMax(RandomStream.named(seed, "checkpoints")))
+                        .with(SwarmParameters.shortcuts(RandomStream.named(seed, "shortcuts")))
+                        .withDeferralBytesMax(SwarmParameters.deferralBytesMax(RandomStream.named(seed, "checkpoints")))
                         .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover")))
                         .withTermMicros(swarm.termMicros(RandomStream.named(seed, "term"))))
                 .load(load(random, swarm)
@@ -124,7 +125,8 @@ public final class Simulation {
     /**
      * Generates a deployment. Clock readings cost messages and real signatures cost time, so most runs have neither.
      */
-    private static Deployment deployment(RandomStream random, Swarm swarm, Workload workload, Geography geography) {
+    private static Deployment deployment(
+            RandomStream random, SwarmParameters swarm, Workload workload, Geography geography) {
         Durability durability = random.pick(List.of(
                 Durability.DURABLE, Durability.DURABLE, Durability.DURABLE, Durability.ASYNC, Durability.MEMORY));
         long rarely = swarm.healAtMicros() / 3;
@@ -152,7 +154,7 @@ public final class Simulation {
                 geography);
     }
 
-    private static ClientLoad load(RandomStream random, Swarm swarm) {
+    private static ClientLoad load(RandomStream random, SwarmParameters swarm) {
         int perEnvelope = random.pick(List.of(4, 8, 10, 16));
         int envelopes = 2 * swarm.operationsPerClient() / (perEnvelope + 1) + 1;
         return new ClientLoad(

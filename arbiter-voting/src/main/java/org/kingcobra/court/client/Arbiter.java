@@ -40,7 +40,7 @@ public final class Arbiter {
     private final Client client;
     private final Digest secret;
     private final Judge judge;
-    private final Turns turns;
+    private final CaseTurnRunner turns;
 
     /**
      * Creates an arbiter that is not running yet.
@@ -57,9 +57,9 @@ public final class Arbiter {
                 client.id(),
                 identity.id());
         this.client = client;
-        this.secret = Turns.secret(identity);
+        this.secret = CaseTurnRunner.secret(identity);
         this.judge = judge;
-        turns = new Turns(client, this::move);
+        turns = new CaseTurnRunner(client, this::move);
     }
 
     /**

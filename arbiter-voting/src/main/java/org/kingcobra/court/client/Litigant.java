@@ -51,7 +51,7 @@ public final class Litigant {
     private final Client client;
     private final Digest secret;
     private final Policy policy;
-    private final Turns turns;
+    private final CaseTurnRunner turns;
 
     /** The choices of a party. Each gets the case at that step. */
     public interface Policy {
@@ -99,7 +99,7 @@ public final class Litigant {
      * @throws IllegalArgumentException if the identity is not the client's
      */
     public Litigant(Client client, Identity identity, Policy policy) {
-        this(client, Turns.secret(identity), policy, matter -> true);
+        this(client, CaseTurnRunner.secret(identity), policy, matter -> true);
         checkArgument(
                 identity.id().equals(client.id()),
                 "expected the identity of %s, got that of %s",
@@ -111,7 +111,7 @@ public final class Litigant {
         this.client = client;
         this.secret = secret;
         this.policy = policy;
-        turns = new Turns(client, open -> isOwn.test(open.matter()) ? move(open) : Optional.empty());
+        turns = new CaseTurnRunner(client, open -> isOwn.test(open.matter()) ? move(open) : Optional.empty());
     }
 
     /**

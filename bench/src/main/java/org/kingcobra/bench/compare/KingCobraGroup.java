@@ -65,7 +65,7 @@ final class KingCobraGroup implements MeasuredGroup {
                 : service.mounts().toArray(Mount[]::new);
         this.hosting = switch (spec.kind()) {
             case TLS -> new TlsGroup(spec, EngineSettings.DEFAULT, folder, mounts);
-            case PERMANENT_LEADER -> new TlsGroup(spec, WholeTerms.endless(), folder, mounts);
+            case PERMANENT_LEADER -> new TlsGroup(spec, LeaderTermLoad.endless(), folder, mounts);
             default -> new Embedded(spec, mounts);
         };
     }
@@ -109,11 +109,11 @@ final class KingCobraGroup implements MeasuredGroup {
         ClosedLoop loop = closedLoop(clients);
         if (spec.kind() == Kind.PERMANENT_LEADER) {
             return nanos ->
-                    loop.run(count * WholeTerms.defaultTerm().orElseThrow().toNanos());
+                    loop.run(count * LeaderTermLoad.defaultTerm().orElseThrow().toNanos());
         }
         ReplicaMetrics observer = hosting.metrics(1);
-        return WholeTerms.defaultTerm()
-                .<Load>map(term -> new WholeTerms(
+        return LeaderTermLoad.defaultTerm()
+                .<Load>map(term -> new LeaderTermLoad(
                         loop,
                         () -> observer.count(Count.COMPLETED_TERMS) + observer.count(Count.LEADER_CHANGES),
                         count,
@@ -158,7 +158,7 @@ final class KingCobraGroup implements MeasuredGroup {
     }
 
     private static final class Embedded implements Hosting {
-        private final LateProposals late = new LateProposals();
+        private final ProposalDelayer late = new ProposalDelayer();
         private final ReplicaGroup group;
 
         Embedded(GroupSpec spec, Mount... mounts) {

@@ -4,7 +4,7 @@ import java.util.Random;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.Outcome;
-import org.kingcobra.fusion.FusionScratch;
+import org.kingcobra.fusion.FusionWorkspace;
 
 /** Rounds of noisy readings with tau faulty sensors. They are generated from a fixed seed and fused in turn. */
 public final class FusionRounds {
@@ -15,14 +15,14 @@ public final class FusionRounds {
     private static final int FAULTY_SPREAD = 5_000_000;
 
     private final FusionParameters parameters;
-    private final FusionScratch scratch;
+    private final FusionWorkspace scratch;
     private final long[][] lows;
     private final long[][] highs;
     private int next;
 
     public FusionRounds(int sensors, int tau) {
         parameters = new FusionParameters(sensors, tau);
-        scratch = new FusionScratch(sensors);
+        scratch = new FusionWorkspace(sensors);
         lows = new long[ROUNDS][sensors];
         highs = new long[ROUNDS][sensors];
         Random random = new Random(SEED);

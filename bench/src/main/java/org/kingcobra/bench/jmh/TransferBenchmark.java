@@ -3,7 +3,7 @@ package org.kingcobra.bench.jmh;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bench.ledger.LoneLedger;
+import org.kingcobra.bench.ledger.UnreplicatedLedger;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.State;
 /** Random transfers in the bare ledger; neither ordered nor signed. */
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
-@OperationsPerInvocation(LoneLedger.BATCH_TRANSFERS)
+@OperationsPerInvocation(UnreplicatedLedger.BATCH_TRANSFERS)
 @SuppressWarnings({"NullAway.Init", "VisibilityModifier"}) // JMH sets and reads the fields
 public class TransferBenchmark {
     /** The shipped ledger. */
@@ -28,11 +28,11 @@ public class TransferBenchmark {
         @Param("10000000")
         public int coins;
 
-        private LoneLedger ledger;
+        private UnreplicatedLedger ledger;
 
         @Setup(Level.Trial)
         public void mint() {
-            ledger = new LoneLedger(coins);
+            ledger = new UnreplicatedLedger(coins);
         }
 
         @Setup(Level.Invocation)
@@ -64,7 +64,7 @@ public class TransferBenchmark {
             batch.run();
             cpuNanos += THREADS.getCurrentThreadCpuTime();
             allocatedBytes += THREADS.getCurrentThreadAllocatedBytes();
-            operations += LoneLedger.BATCH_TRANSFERS;
+            operations += UnreplicatedLedger.BATCH_TRANSFERS;
         }
     }
 

@@ -8,7 +8,7 @@ import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Spread;
 
-/** The report as text: a heading for each kind of load, and a line for each entrant. */
+/** The report as text: a heading for each kind of load, and a line for each system. */
 public final class TextTable {
     private static final String LINE = "  %-26s %12s  %-26s %10s %10s %10s %10s %8s  %s";
     private static final double THREE_DIGITS = 100;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bench.ledger.LoneLedger;
+import org.kingcobra.bench.ledger.UnreplicatedLedger;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.WindowPlan;
@@ -26,7 +26,7 @@ class MicrobenchmarksTest {
     /** Every transfer of it must have been executed: the ledger's answer is checked inside. */
     @Test
     void theLedgerExecutesABatchOnceAndRefusesItTwice() {
-        LoneLedger ledger = new LoneLedger(50_000);
+        UnreplicatedLedger ledger = new UnreplicatedLedger(50_000);
         ledger.prepare();
         ledger.execute();
 

@@ -109,7 +109,8 @@ public sealed interface Shape {
                     && map.comparator().equals(order)) {
                 return map.entrySet().asList();
             }
-            return ImmutableList.sortedCopyOf(Comparator.comparing(this::keyOf, order), Values.contents(value));
+            return ImmutableList.sortedCopyOf(
+                    Comparator.comparing(this::keyOf, order), WireFormatRules.contents(value));
         }
 
         /**

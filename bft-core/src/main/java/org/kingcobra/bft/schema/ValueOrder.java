@@ -56,7 +56,8 @@ record ValueOrder(Shape shape, int version) implements Comparator<Object> {
             int order = list.container() == Container.LIST
                     ? 0
                     : Integer.compare(
-                            Values.contents(one).size(), Values.contents(other).size());
+                            WireFormatRules.contents(one).size(),
+                            WireFormatRules.contents(other).size());
             return order != 0 ? order : elements(list.element(), list.elementsOf(one), list.elementsOf(other));
         } else if (shape instanceof Generated) {
             int order = Integer.compare(((Message) one).getSerializedSize(), ((Message) other).getSerializedSize());

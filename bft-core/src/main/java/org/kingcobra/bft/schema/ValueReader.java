@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.schema.Shape.Case;
 import org.kingcobra.bft.schema.Shape.Converted;
@@ -94,8 +94,8 @@ final class ValueReader {
 
     /** Reads up to the input's limit. A record's constructor may throw any {@link RuntimeException}. */
     private Object message(Shape shape) throws IOException {
-        if (++depth > Values.DEPTH_MAX) {
-            throw new IOException("expected records nested at most " + Values.DEPTH_MAX + " deep");
+        if (++depth > WireFormatRules.DEPTH_MAX) {
+            throw new IOException("expected records nested at most " + WireFormatRules.DEPTH_MAX + " deep");
         }
         Object value;
         if (shape instanceof Struct struct) {
@@ -205,13 +205,13 @@ final class ValueReader {
 
     private static boolean isLargeTable(Object value) {
         return (value instanceof ImmutableSet<?> || value instanceof ImmutableMap<?, ?>)
-                && Values.contents(value).size() > REHASHED_MAX;
+                && WireFormatRules.contents(value).size() > REHASHED_MAX;
     }
 
     /** @param advance the field's number less that of the field before it */
     private static void checkPlace(Field field, int tag, int advance) throws IOException {
         boolean isList = field.shape() instanceof ListOf;
-        boolean repeats = isList && !Values.isPacked(((ListOf) field.shape()).element());
+        boolean repeats = isList && !WireFormatRules.isPacked(((ListOf) field.shape()).element());
         require(advance >= (repeats ? 0 : 1), "expected each field once, by ascending number");
         require(
                 !isList || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED,
@@ -267,7 +267,8 @@ final class ValueReader {
         }
         ImmutableList.Builder<Object> elements =
                 earlier == null ? ImmutableList.builder() : (ImmutableList.Builder<Object>) earlier;
-        if (Values.isPacked(list.element()) && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+        if (WireFormatRules.isPacked(list.element())
+                && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
             int outer = input.pushLimit(length());
             while (input.getBytesUntilLimit() > 0) {
                 count(1);
@@ -300,7 +301,7 @@ final class ValueReader {
         int limit = input.getBytesUntilLimit();
         ByteString bytes = ByteString.copyFrom(input.readRawBytes(limit));
         if (valuesLeft != Long.MAX_VALUE) {
-            valuesLeft = Wire.fieldsLeft(prototype, bytes, (int) valuesLeft);
+            valuesLeft = BoundedProtoParser.fieldsLeft(prototype, bytes, (int) valuesLeft);
             count(0);
         }
         Message message =
@@ -356,7 +357,7 @@ final class ValueReader {
     }
 
     private Object tagged(Shape shape, int tag) throws IOException {
-        if (WireFormat.getTagWireType(tag) != Values.wireTypeOf(shape)) {
+        if (WireFormat.getTagWireType(tag) != WireFormatRules.wireTypeOf(shape)) {
             throw new IOException("expected another wire type in field " + WireFormat.getTagFieldNumber(tag));
         }
         return value(shape);

@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.receipt.BatchEntry;
 import org.kingcobra.bft.internal.receipt.CoseReceipt;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
@@ -180,7 +180,8 @@ final class ProofCheck {
     }
 
     private static Reply reply(Envelope envelope, ByteString leaf) throws InvalidProtocolBufferException {
-        EnvelopeReply answer = Wire.parse(Leaf.getDefaultInstance(), leaf).getReply();
+        EnvelopeReply answer =
+                BoundedProtoParser.parse(Leaf.getDefaultInstance(), leaf).getReply();
         checkArgument(
                 envelope.operations().size() == 1 && answer.getResultsCount() == 1,
                 "expected one request with one result");
@@ -195,7 +196,7 @@ final class ProofCheck {
         try {
             return Optional.of(
                             asked.service() == CoreCommands.TAG
-                                    ? Wire.parse(CoreCommandProto.getDefaultInstance(), asked.payload())
+                                    ? BoundedProtoParser.parse(CoreCommandProto.getDefaultInstance(), asked.payload())
                                     : CoreCommandProto.getDefaultInstance())
                     .filter(CoreCommandProto::hasRead)
                     .map(CoreCommandProto::getRead)
@@ -251,6 +252,6 @@ final class ProofCheck {
     }
 
     private static Attestation attestation(ByteString signedReply) throws InvalidProtocolBufferException {
-        return SignedReplies.attestationOf(Wire.parse(SignedReply.getDefaultInstance(), signedReply));
+        return SignedReplies.attestationOf(BoundedProtoParser.parse(SignedReply.getDefaultInstance(), signedReply));
     }
 }

@@ -42,8 +42,8 @@ final class ChannelNames {
     }
 
     static void checkFull(String fullName) {
-        serviceOf(fullName).ifPresent(LegalNames::check);
-        LegalNames.check(shortOf(fullName));
+        serviceOf(fullName).ifPresent(NameValidator::check);
+        NameValidator.check(shortOf(fullName));
     }
 
     /** A nested call acts for the calling service, and never for its client. */

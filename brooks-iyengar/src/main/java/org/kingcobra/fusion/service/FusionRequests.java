@@ -49,7 +49,7 @@ public final class FusionRequests {
          * @param rules the channel's settings
          */
         public CreateChannel {
-            LegalNames.check(channel);
+            NameValidator.check(channel);
         }
     }
 

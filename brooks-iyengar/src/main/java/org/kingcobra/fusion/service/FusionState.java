@@ -16,7 +16,7 @@ import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.fusion.FusionResult;
-import org.kingcobra.fusion.FusionScratch;
+import org.kingcobra.fusion.FusionWorkspace;
 
 /** The state of the service: configurations, open rounds, kept results and the evidence book. */
 final class FusionState {
@@ -60,10 +60,10 @@ final class FusionState {
     final ServiceMap<String, RoundTimer> deadlines;
 
     final ServiceMap<RoundKey, KeptRound> results;
-    final EvidenceBook book;
-    final Summaries summaries;
+    final EvidenceStore book;
+    final ChannelHealthScanner summaries;
     /** A workspace, which holds no state between two rounds. */
-    final FusionScratch scratch = new FusionScratch(FusionLimits.SENSORS_PER_CHANNEL_MAX);
+    final FusionWorkspace scratch = new FusionWorkspace(FusionLimits.SENSORS_PER_CHANNEL_MAX);
 
     private final ServiceMap<String, Progress> progress;
 
@@ -73,9 +73,9 @@ final class FusionState {
         rounds = service.map("open-rounds", RoundKey.class, OpenRound.class);
         deadlines = service.map("deadlines", String.class, RoundTimer.class);
         results = service.map("results", RoundKey.class, KeptRound.class);
-        book = new EvidenceBook(service);
+        book = new EvidenceStore(service);
         channels = service.map("channels", String.class, Channel.class);
-        summaries = new Summaries(service, progress);
+        summaries = new ChannelHealthScanner(service, progress);
     }
 
     /** Refuses the request unless a channel has this full name. */

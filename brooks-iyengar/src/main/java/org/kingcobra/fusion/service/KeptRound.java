@@ -12,7 +12,7 @@ import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Fused;
-import org.kingcobra.fusion.FusionScratch;
+import org.kingcobra.fusion.FusionWorkspace;
 import org.kingcobra.fusion.SensorReport;
 
 /**
@@ -27,7 +27,7 @@ record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
     record Counted(int sensor, long lo, long hi) {}
 
     /** Fuses the readings of the included sensors. Those without a reading are missing. */
-    static FusionResult fuse(Channel channel, List<Counted> readings, FusionScratch scratch) {
+    static FusionResult fuse(Channel channel, List<Counted> readings, FusionWorkspace scratch) {
         return fuse(
                 included(channel.sensorCount(), channel.excluded()),
                 channel.tau(),
@@ -45,7 +45,7 @@ record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
 
     /** The algorithm numbers only the included sensors, so its accusations are mapped back to the channel's indexes. */
     private static FusionResult fuse(
-            List<Integer> included, int tau, List<Counted> readings, Estimator estimator, FusionScratch scratch) {
+            List<Integer> included, int tau, List<Counted> readings, Estimator estimator, FusionWorkspace scratch) {
         List<SensorReport> reports = new ArrayList<>(Collections.nCopies(included.size(), SensorReport.missing()));
         readings.forEach(reading -> reports.set(
                 Collections.binarySearch(included, reading.sensor), SensorReport.reading(reading.lo, reading.hi)));
@@ -70,7 +70,7 @@ record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
     }
 
     /** The round with its regions, which are recomputed. */
-    ClosedRound whole(FusionScratch scratch) {
+    ClosedRound whole(FusionWorkspace scratch) {
         if (!(round.result() instanceof Fused fused)) {
             return round;
         }

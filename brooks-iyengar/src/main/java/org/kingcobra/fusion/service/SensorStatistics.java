@@ -13,7 +13,7 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.Outcome;
-import org.kingcobra.fusion.FusionScratch;
+import org.kingcobra.fusion.FusionWorkspace;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ClosedRound.Watch;
 import org.kingcobra.fusion.service.FusionState.KeptReading;
@@ -37,9 +37,9 @@ import org.kingcobra.fusion.service.SensorRecord.Counts;
 final class SensorStatistics {
     private static final long PERMILLE = 1_000;
 
-    private final EvidenceBook book;
+    private final EvidenceStore book;
     private final Channel channel;
-    private final FusionScratch scratch;
+    private final FusionWorkspace scratch;
     private final List<SensorRecord> records;
     private final List<Map.Entry<Integer, ContractEvidence>> accused = new ArrayList<>();
     private List<String> newlyAlarmed = List.of();

@@ -48,7 +48,7 @@ public record SensorValue(
      *     precedes its measurement
      */
     public SensorValue {
-        LegalNames.check(sensor);
+        NameValidator.check(sensor);
         checkArgument(
                 Math.abs((long) value.scale()) <= DIGITS_MAX
                         && value.unscaledValue().bitLength() <= 4 * DIGITS_MAX,

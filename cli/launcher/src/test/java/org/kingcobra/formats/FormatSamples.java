@@ -13,20 +13,20 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.Batch;
-import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageBodyId;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
@@ -117,8 +117,8 @@ final class FormatSamples {
                 new Message.Pong(),
                 new Message.Probe(7),
                 new Message.Echo(7, 9),
-                new Message.Have(Body.decisions(2, 3), 100),
-                new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, BATCH.digest())),
+                new Message.Have(MessageBodyId.decisions(2, 3), 100),
+                new Message.Want(new MessageBodyId(MessageBodyId.Kind.FOUND_BATCH, 2, BATCH.digest())),
                 new Message.Suspect(1, 2));
     }
 
@@ -177,7 +177,7 @@ final class FormatSamples {
         log.beginIncarnation(Digest.of(TEXT).bytes(), Durability.DURABLE);
         records().forEach(log::append);
         log.append(new LogRecord.Decided(DECISION, Optional.empty()));
-        log.checkpoint(new Recovered.Snapshot(CHECKPOINT, new StateImage(TEXT, List.of(Page.of(ENVELOPE)))));
+        log.checkpoint(new RecoveryResult.Snapshot(CHECKPOINT, new StateImage(TEXT, List.of(Page.of(ENVELOPE)))));
         log.synced(log.beginSync());
         return storage;
     }
@@ -205,7 +205,7 @@ final class FormatSamples {
         }
     }
 
-    static Execution execute(BatchExecutor executor, ByteString envelope) {
+    static BatchOutcome execute(BatchExecutor executor, ByteString envelope) {
         return executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
     }
 
@@ -216,7 +216,7 @@ final class FormatSamples {
     }
 
     static SignedReply reply() {
-        Execution execution = execute(executor(), ENVELOPE);
+        BatchOutcome execution = execute(executor(), ENVELOPE);
         ByteString attestation = SignedReplies.attestation(GENESIS, 1, execution);
         return SignedReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICAS.get(1), attestation));
     }

@@ -33,10 +33,10 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.internal.message.Message;
@@ -170,7 +170,7 @@ public enum FuzzTarget {
                         new EnvelopeCheck(FormatSamples.GENESIS.groupId(), ANY_SIGNATURE)
                                 .check(bytes)
                                 .toOptional(),
-                        Notice.Busy.of(bytes, ""));
+                        ReplicaNotice.Busy.of(bytes, ""));
             case REPLY ->
                 any(
                         VERIFIER.reply(bytes),
@@ -262,7 +262,7 @@ public enum FuzzTarget {
     private static boolean command(int service, ByteString payload) {
         BatchExecutor executor = FormatSamples.executor();
         FormatSamples.execute(executor, FormatSamples.ENVELOPE);
-        Execution execution = FormatSamples.execute(executor, FormatSamples.envelope(service, payload, 2));
+        BatchOutcome execution = FormatSamples.execute(executor, FormatSamples.envelope(service, payload, 2));
         var unused = executor.read(service, payload);
         Stream.concat(execution.failures().stream(), executor.takeFailures().stream())
                 .forEach(failure -> {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.history.CertifiedHistory;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.model.Digest;
@@ -33,10 +33,10 @@ class KeptHistoryTest {
             HistorySample.record(temporary, KEPT);
         }
         GroupConfig group = GroupConfig.load(KEPT.resolve(GroupConfig.FILE_NAME));
-        List<Execution> batches = new ArrayList<>();
+        List<BatchOutcome> batches = new ArrayList<>();
         HistoryReplay.Listener listener = new HistoryReplay.Listener() {
             @Override
-            public void executed(Execution batch, List<HistoryReplay.Call> calls, long agreedTimeMicros) {
+            public void executed(BatchOutcome batch, List<HistoryReplay.Call> calls, long agreedTimeMicros) {
                 batches.add(batch);
             }
         };

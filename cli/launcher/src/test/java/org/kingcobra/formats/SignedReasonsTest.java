@@ -30,7 +30,7 @@ import org.kingcobra.bft.model.Reason;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.internal.check.SignedProse;
+import org.kingcobra.sim.internal.check.ReplyProseCheck;
 import org.kingcobra.sim.report.SimReport;
 
 /** Replicas sign the names of the library's reasons, and none of its sentences. */
@@ -133,7 +133,7 @@ class SignedReasonsTest {
         assertEquals(
                 List.of(),
                 replies.stream()
-                        .filter(SignedProse::isIn)
+                        .filter(ReplyProseCheck::isIn)
                         .map(Reply::text)
                         .filter(OF_A_USER.asMatchPredicate().negate())
                         .distinct()

@@ -75,7 +75,7 @@ class ArchitectureTest {
                     + "picture.. " + SERVICES)
             .and(not(in(
                     "sim.junit.. sim.live.. bft.internal.wire mac.wire request.internal request.typed court.client")))
-            .or(called("ChainPoint BatchRange BatchRangeIndex HoleFilling SignedHead"));
+            .or(called("ChainPoint BatchRange BatchRangeIndex HistoryGapRepair SignedHead"));
 
     /** The files under the pure log, and the thread that writes them. */
     private static final String REAL_FILES =
@@ -192,7 +192,7 @@ class ArchitectureTest {
     @Test
     void pureCodeOpensNoFileAndNoSocket() {
         String foldersOfUsers = "KeyFiles Backups ClientFolder FolderLock GroupOptions GroupConfig ReplicaOptions "
-                + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PublicNote PartyCard Consent Consortium Succession";
+                + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PartyDocumentText PartyCard Consent Consortium Succession";
         String simulatedParties =
                 "ConsortiumWorkload ConsortiumRun GroupDriver ScriptedGroup SimHistory HistoryChecks BackupChecks Recoveries ErasureChecks";
         DescribedPredicate<JavaClass> pure =

@@ -117,7 +117,8 @@ public final class Cloud implements AutoCloseable {
         List<ClientId> roll = population.arbiters().stream()
                 .map(name -> ParticipantKeys.identity(population, name).id())
                 .toList();
-        int corruptPermille = (1_000 * population.with(Conduct.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
+        int corruptPermille =
+                (1_000 * population.with(MemberBehavior.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
         PanelAssumptions defaults = PanelAssumptions.DEFAULT;
         return List.of(
                 Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP)),

@@ -45,7 +45,7 @@ final class CourtPrograms {
                 Litigant litigant = new Litigant(
                         participants.client(name),
                         participants.identity(name),
-                        population.conduct(name) == Conduct.CHEAT ? Litigant.Policy.DEFAULT : CONCEDES_DEFECTS);
+                        population.conduct(name) == MemberBehavior.CHEAT ? Litigant.Policy.DEFAULT : CONCEDES_DEFECTS);
                 litigants.put(name, litigant);
                 programs.put(participants.id(name), litigant::step);
             }
@@ -57,7 +57,7 @@ final class CourtPrograms {
     }
 
     private boolean isWrong(String arbiter, Matter matter) {
-        return population.conduct(arbiter) == Conduct.FALSE_VOTER
+        return population.conduct(arbiter) == MemberBehavior.FALSE_VOTER
                 || population.happens(
                         population.rates().misjudging(),
                         arbiter + " misjudges " + matter.request().toStringUtf8());

@@ -68,7 +68,7 @@ final class MarketAct {
         this.participants = participants;
         this.host = host;
         courtPrograms = new CourtPrograms(population, participants);
-        honestBuyers = population.with(Conduct.HONEST, population.buyers());
+        honestBuyers = population.with(MemberBehavior.HONEST, population.buyers());
         selling = new ArrayList<>(population.sellers());
     }
 
@@ -91,13 +91,13 @@ final class MarketAct {
     void play(int round, Duration start) {
         // A denial shows only if the seller serves a later request, so these orders go first.
         List<Trade> unserved = place(selling.stream()
-                .filter(seller -> population.conduct(seller) == Conduct.DENIER)
+                .filter(seller -> population.conduct(seller) == MemberBehavior.DENIER)
                 .map(seller -> order(population.victim(seller), seller))
                 .toList());
         List<Trade> served = new ArrayList<>();
         for (Trade trade : place(orders(round))) {
             (isDown(trade.order.seller, round) ? unserved : served).add(trade);
-            honestObservations += population.conduct(trade.order.seller) == Conduct.CHEAT ? 1 : 2;
+            honestObservations += population.conduct(trade.order.seller) == MemberBehavior.CHEAT ? 1 : 2;
         }
         ParticipantKeys.allDone(
                 served,
@@ -111,7 +111,7 @@ final class MarketAct {
         host.advanceTo(start.plus(TIME_FRAME).plusMinutes(1));
         List<Trade> disputed = new ArrayList<>(unserved);
         served.stream()
-                .filter(trade -> isPoor(trade.order) || population.conduct(trade.order.buyer) == Conduct.RIVAL)
+                .filter(trade -> isPoor(trade.order) || population.conduct(trade.order.buyer) == MemberBehavior.RIVAL)
                 .forEach(disputed::add);
         List<Long> cases = dispute(disputed);
         courtPrograms.sit();
@@ -139,11 +139,12 @@ final class MarketAct {
         for (String seller : selling) {
             int turn = population.sellers().indexOf(seller) + round;
             String buyer = honestBuyers.get(turn % honestBuyers.size());
-            boolean isDenied = population.conduct(seller) == Conduct.DENIER && buyer.equals(population.victim(seller));
+            boolean isDenied =
+                    population.conduct(seller) == MemberBehavior.DENIER && buyer.equals(population.victim(seller));
             all.add(order(isDenied ? honestBuyers.get((turn + 1) % honestBuyers.size()) : buyer, seller));
         }
         for (int i = 0; i < RIVAL_TRADES_PER_ROUND && round * RIVAL_TRADES_PER_ROUND <= RIVAL_TRADES; i++) {
-            population.with(Conduct.RIVAL).forEach(rival -> all.add(order(rival, population.victim(rival))));
+            population.with(MemberBehavior.RIVAL).forEach(rival -> all.add(order(rival, population.victim(rival))));
         }
         return all;
     }
@@ -153,7 +154,7 @@ final class MarketAct {
     }
 
     private boolean isDown(String seller, int round) {
-        return population.conduct(seller) == Conduct.OUTAGE
+        return population.conduct(seller) == MemberBehavior.OUTAGE
                 && round >= OUTAGE_FIRST_ROUND
                 && round <= OUTAGE_LAST_ROUND;
     }
@@ -161,7 +162,7 @@ final class MarketAct {
     private boolean isPoor(Order order) {
         Population.Rates rates = population.rates();
         return population.happens(
-                population.conduct(order.seller) == Conduct.CHEAT ? rates.cheating() : rates.defects(),
+                population.conduct(order.seller) == MemberBehavior.CHEAT ? rates.cheating() : rates.defects(),
                 "poor goods " + order.number);
     }
 
@@ -234,7 +235,7 @@ final class MarketAct {
                     .client(name)
                     .call(new LookUpMember(participants.id(name)))
                     .track();
-            int testsOfAVote = population.conduct(name) == Conduct.HONEST ? 3 : 1;
+            int testsOfAVote = population.conduct(name) == MemberBehavior.HONEST ? 3 : 1;
             ofRecords +=
                     testsOfAVote * (track.votesWith() + track.votesAgainst()) + track.claimsWon() + track.claimsLost();
         }
@@ -244,7 +245,7 @@ final class MarketAct {
     /** Each rival's loss, apart from its bond and from the price of the goods that it got. */
     SortedMap<String, Long> rivalLosses(long bond) {
         SortedMap<String, Long> losses = new TreeMap<>();
-        for (String rival : population.with(Conduct.RIVAL)) {
+        for (String rival : population.with(MemberBehavior.RIVAL)) {
             long prices = decisions.stream()
                             .filter(verdict -> verdict.victim().equals(Optional.of(participants.id(rival))))
                             .filter(verdict -> !isTrueClaim(verdict))

@@ -35,14 +35,14 @@ final class MoneyAct {
     void join() {
         // A verdict names the double spender's coin, so these serial numbers must be equal in each run.
         population
-                .with(Conduct.DOUBLE_SPENDER)
+                .with(MemberBehavior.DOUBLE_SPENDER)
                 .forEach(spender ->
                         participants.mint(SLIP, SPENDER_COINS, spender).join().orThrow());
         long fees = MarketAct.RIVAL_TRADES
                 * (MarketAct.PRICE + CourtRules.SEATS + population.arbiters().size());
         ParticipantKeys.allDone(
                 population.members().stream()
-                        .filter(member -> population.conduct(member) != Conduct.DOUBLE_SPENDER)
+                        .filter(member -> population.conduct(member) != MemberBehavior.DOUBLE_SPENDER)
                         .toList(),
                 member -> participants.mint(BOND, 2 + (int) (fees / BOND), member));
         ParticipantKeys.allDone(
@@ -52,7 +52,7 @@ final class MoneyAct {
     /** Plays all double spends, and returns how much each victim lacks afterwards of the value of its slips. */
     SortedMap<String, Long> spendTwice() {
         SortedMap<String, Long> due = new TreeMap<>();
-        List<String> spenders = population.with(Conduct.DOUBLE_SPENDER);
+        List<String> spenders = population.with(MemberBehavior.DOUBLE_SPENDER);
         for (String spender : spenders) {
             String victim = population.victim(spender);
             due.put(victim, due.computeIfAbsent(victim, participants::balance) + SLIP);

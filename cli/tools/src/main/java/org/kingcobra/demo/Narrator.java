@@ -45,19 +45,19 @@ final class Narrator {
     /** @param fused the sensors' last round, as a sentence */
     List<Chapter> chapters(String fused) {
         return Stream.of(
-                        first(Conduct.DOUBLE_SPENDER, this::doubleSpend),
-                        first(Conduct.CHEAT, this::cheat),
-                        first(Conduct.DENIER, this::denial),
-                        first(Conduct.BIASED, sensor -> bias(sensor, fused)),
-                        first(Conduct.EQUIVOCATOR, this::equivocation),
-                        first(Conduct.RIVAL, this::rival),
-                        first(Conduct.FALSE_VOTER, this::falseVotes),
-                        first(Conduct.OUTAGE, this::outage).filter(chapter -> population.rounds() > 1))
+                        first(MemberBehavior.DOUBLE_SPENDER, this::doubleSpend),
+                        first(MemberBehavior.CHEAT, this::cheat),
+                        first(MemberBehavior.DENIER, this::denial),
+                        first(MemberBehavior.BIASED, sensor -> bias(sensor, fused)),
+                        first(MemberBehavior.EQUIVOCATOR, this::equivocation),
+                        first(MemberBehavior.RIVAL, this::rival),
+                        first(MemberBehavior.FALSE_VOTER, this::falseVotes),
+                        first(MemberBehavior.OUTAGE, this::outage).filter(chapter -> population.rounds() > 1))
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    private Optional<Chapter> first(Conduct conduct, Function<String, Chapter> narration) {
+    private Optional<Chapter> first(MemberBehavior conduct, Function<String, Chapter> narration) {
         return population.with(conduct).stream().findFirst().map(narration);
     }
 
@@ -84,7 +84,7 @@ final class Narrator {
         String buyer = population.victim(seller);
         String action = line(
                 "%s and %s serve everybody but %s, who disputes each expired order.",
-                seller, population.with(Conduct.DENIER).get(1), buyer);
+                seller, population.with(MemberBehavior.DENIER).get(1), buyer);
         Chapter alarm = convicted("Two sellers collude to deny one buyer", seller, action);
         SortedSet<ClientId> ring = CourtReader.obstructions(convictions).get(participants.id(buyer));
         if (ring == null) {
@@ -167,7 +167,7 @@ final class Narrator {
 
     private Chapter outage(String seller) {
         MemberRecord record = record(seller);
-        List<String> honest = population.with(Conduct.HONEST, population.sellers());
+        List<String> honest = population.with(MemberBehavior.HONEST, population.sellers());
         return Chapter.of(
                 "An outage is not an offence",
                 line(
@@ -192,7 +192,7 @@ final class Narrator {
     }
 
     CloudReport.Cases cases() {
-        List<String> corrupt = population.with(Conduct.FALSE_VOTER);
+        List<String> corrupt = population.with(MemberBehavior.FALSE_VOTER);
         return new CloudReport.Cases(
                 decisions.size(),
                 (int) decisions.stream()

@@ -51,7 +51,7 @@ public final class Population {
     private final List<String> sellers;
     private final List<String> arbiters;
     private final RandomStream lots;
-    private final Map<String, Conduct> conducts = new TreeMap<>();
+    private final Map<String, MemberBehavior> conducts = new TreeMap<>();
     private final int tamperedReplica;
 
     private record Sizes(int buyers, int sellers, int arbiters) {}
@@ -78,13 +78,13 @@ public final class Population {
         SensorField field = measured.orElseGet(() -> SensorField.simulated(seed, STORY_SENSORS));
         Population population = new Population(
                 seed, STORY_ROUNDS, Rates.STORY, field, new Sizes(STORY_BUYERS, STORY_SELLERS, CourtRules.SEATS));
-        population.draw(population.buyers, Conduct.DOUBLE_SPENDER, 1);
-        population.draw(population.buyers, Conduct.RIVAL, 1);
-        population.draw(population.sellers, Conduct.CHEAT, 1);
-        population.draw(population.sellers, Conduct.DENIER, 2);
-        population.draw(population.sellers, Conduct.OUTAGE, 1);
-        population.draw(population.arbiters, Conduct.FALSE_VOTER, 1);
-        population.draw(field.constant(), Conduct.BIASED, 1);
+        population.draw(population.buyers, MemberBehavior.DOUBLE_SPENDER, 1);
+        population.draw(population.buyers, MemberBehavior.RIVAL, 1);
+        population.draw(population.sellers, MemberBehavior.CHEAT, 1);
+        population.draw(population.sellers, MemberBehavior.DENIER, 2);
+        population.draw(population.sellers, MemberBehavior.OUTAGE, 1);
+        population.draw(population.arbiters, MemberBehavior.FALSE_VOTER, 1);
+        population.draw(field.constant(), MemberBehavior.BIASED, 1);
         return population;
     }
 
@@ -108,17 +108,17 @@ public final class Population {
 
         int badBuyers = sizes.buyers * corruptPermille / 1_000;
         int rivals = (badBuyers + 2) / 4;
-        population.draw(population.buyers, Conduct.RIVAL, rivals);
-        population.draw(population.buyers, Conduct.DOUBLE_SPENDER, badBuyers - rivals);
+        population.draw(population.buyers, MemberBehavior.RIVAL, rivals);
+        population.draw(population.buyers, MemberBehavior.DOUBLE_SPENDER, badBuyers - rivals);
         int badSellers = sizes.sellers * corruptPermille / 1_000;
         int deniers = 2 * ((badSellers + 2) / 6); // About a third, in pairs.
-        population.draw(population.sellers, Conduct.DENIER, deniers);
-        population.draw(population.sellers, Conduct.CHEAT, badSellers - deniers);
-        population.draw(population.sellers, Conduct.OUTAGE, Math.max(1, sizes.sellers / 20));
-        population.draw(population.arbiters, Conduct.FALSE_VOTER, arbiters * corruptPermille / 1_000);
+        population.draw(population.sellers, MemberBehavior.DENIER, deniers);
+        population.draw(population.sellers, MemberBehavior.CHEAT, badSellers - deniers);
+        population.draw(population.sellers, MemberBehavior.OUTAGE, Math.max(1, sizes.sellers / 20));
+        population.draw(population.arbiters, MemberBehavior.FALSE_VOTER, arbiters * corruptPermille / 1_000);
         int badSensors = sensors * corruptPermille / 1_000;
-        population.draw(population.sensors(), Conduct.EQUIVOCATOR, badSensors / 2);
-        population.draw(population.sensors(), Conduct.BIASED, badSensors - badSensors / 2);
+        population.draw(population.sensors(), MemberBehavior.EQUIVOCATOR, badSensors / 2);
+        population.draw(population.sensors(), MemberBehavior.BIASED, badSensors - badSensors / 2);
         return population;
     }
 
@@ -126,8 +126,8 @@ public final class Population {
         return IntStream.range(0, count).mapToObj(i -> role + "-" + i).toList();
     }
 
-    private void draw(List<String> role, Conduct conduct, int count) {
-        List<String> free = new ArrayList<>(with(Conduct.HONEST, role));
+    private void draw(List<String> role, MemberBehavior conduct, int count) {
+        List<String> free = new ArrayList<>(with(MemberBehavior.HONEST, role));
         for (int i = 0; i < count; i++) {
             conducts.put(free.remove(lots.below(free.size())), conduct);
         }
@@ -150,7 +150,8 @@ public final class Population {
 
     /** How many members are corrupt. */
     public int corrupt() {
-        return (int) conducts.values().stream().filter(Conduct::isCorrupt).count();
+        return (int)
+                conducts.values().stream().filter(MemberBehavior::isCorrupt).count();
     }
 
     /** In the short story nothing is left to chance, so each offender must be caught. */
@@ -187,29 +188,30 @@ public final class Population {
     }
 
     /** The members that are not plainly honest. */
-    Map<String, Conduct> conducts() {
+    Map<String, MemberBehavior> conducts() {
         return ImmutableSortedMap.copyOf(conducts);
     }
 
-    Conduct conduct(String member) {
-        return conducts.getOrDefault(member, Conduct.HONEST);
+    MemberBehavior conduct(String member) {
+        return conducts.getOrDefault(member, MemberBehavior.HONEST);
     }
 
-    List<String> with(Conduct conduct) {
+    List<String> with(MemberBehavior conduct) {
         return with(conduct, members());
     }
 
-    List<String> with(Conduct conduct, List<String> role) {
+    List<String> with(MemberBehavior conduct, List<String> role) {
         return role.stream().filter(member -> conduct(member) == conduct).toList();
     }
 
     /** The honest member that a corrupt one wrongs. Two deniers share one buyer. */
     String victim(String member) {
-        Conduct conduct = conduct(member);
+        MemberBehavior conduct = conduct(member);
         int position = with(conduct).indexOf(member);
-        List<String> victims =
-                with(Conduct.HONEST, conduct == Conduct.DENIER || conduct == Conduct.EQUIVOCATOR ? buyers : sellers);
-        return victims.get((conduct == Conduct.DENIER ? position / 2 : position) % victims.size());
+        List<String> victims = with(
+                MemberBehavior.HONEST,
+                conduct == MemberBehavior.DENIER || conduct == MemberBehavior.EQUIVOCATOR ? buyers : sellers);
+        return victims.get((conduct == MemberBehavior.DENIER ? position / 2 : position) % victims.size());
     }
 
     /** A random choice that depends only on the seed and the event, and so not on the order of events. */

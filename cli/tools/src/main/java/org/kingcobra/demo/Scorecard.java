@@ -77,7 +77,7 @@ public record Scorecard(List<Row> offences, long honestObservations) {
         List<Row> rows = new ArrayList<>();
         rows.add(row(
                 FALSE_REPLIES, /* isProvable= */ true, tamperedReplica.stream().toList(), findings));
-        for (Conduct conduct : Conduct.values()) {
+        for (MemberBehavior conduct : MemberBehavior.values()) {
             conduct.offence()
                     .ifPresent(offence ->
                             rows.add(row(offence, conduct.isProvable(), population.with(conduct), findings)));

@@ -57,13 +57,13 @@ final class SensorAct {
                 sensor -> fusion(sensor)
                         .submit(new SubmitReadings(
                                 config,
-                                List.of(reading(sensor, round, population.conduct(sensor) == Conduct.BIASED)))));
-        honestObservations +=
-                measuring.size() - population.with(Conduct.BIASED, measuring).size();
+                                List.of(reading(sensor, round, population.conduct(sensor) == MemberBehavior.BIASED)))));
+        honestObservations += measuring.size()
+                - population.with(MemberBehavior.BIASED, measuring).size();
         owner.call(new CloseRounds(CHANNEL, List.of((long) round)))
                 .forEach(answer -> answer.round().ifPresent(closed -> lastRound = describe(round, closed.result())));
         if (round == 1) {
-            population.with(Conduct.EQUIVOCATOR).forEach(this::equivocate);
+            population.with(MemberBehavior.EQUIVOCATOR).forEach(this::equivocate);
         }
     }
 

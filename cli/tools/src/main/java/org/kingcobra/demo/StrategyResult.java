@@ -16,7 +16,7 @@ public record StrategyResult(String name, String summary, long profit, long hone
      * @param disputedPermille the share of the poor goods that honest buyers dispute
      */
     public static List<StrategyResult> ofAll(long seed, int disputedPermille) {
-        return Strategy.ALL.stream()
+        return AttackStrategy.ALL.stream()
                 .map(strategy -> strategy.play(seed, disputedPermille))
                 .toList();
     }

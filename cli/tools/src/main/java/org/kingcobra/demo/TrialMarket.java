@@ -56,9 +56,9 @@ import org.kingcobra.request.TypeTerms;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * The real ledger, market and court in one thread, for one play of a {@link Strategy}. The keys whose names begin with "eve"
- * are the attacker's. Its profit is their change in coins and bonds, less the cost of the good replies that they have made,
- * plus the price of those that they have received from others.
+ * The real ledger, market and court in one thread, for one play of an {@link AttackStrategy}. The keys whose names
+ * begin with "eve" are the attacker's. Its profit is their change in coins and bonds, less the cost of the good replies
+ * that they have made, plus the price of those that they have received from others.
  */
 final class TrialMarket {
     static final TypeId SQUARES = new TypeId(1);

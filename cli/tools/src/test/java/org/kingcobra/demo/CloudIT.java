@@ -64,7 +64,7 @@ class CloudIT {
                         population.members().size(),
                         population.corrupt(),
                         population.arbiters().size(),
-                        population.with(Conduct.FALSE_VOTER).size()));
+                        population.with(MemberBehavior.FALSE_VOTER).size()));
     }
 
     @Test

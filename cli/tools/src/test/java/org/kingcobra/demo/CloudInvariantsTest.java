@@ -20,7 +20,7 @@ import org.kingcobra.mac.Supply;
 class CloudInvariantsTest {
     private static final Population CAST = Population.story(1, Optional.empty());
     private static final Digest OTHER = Digest.of(new byte[1]);
-    private static final String HONEST = CAST.with(Conduct.HONEST).get(0);
+    private static final String HONEST = CAST.with(MemberBehavior.HONEST).get(0);
 
     private final List<ReplicaStatus> replicas =
             new ArrayList<>(List.of(status(0, 9, Digest.ZERO, Digest.ZERO), status(1, 9, Digest.ZERO, Digest.ZERO)));

@@ -1,7 +1,7 @@
 package org.kingcobra.sim.check;
 
 /**
- * An observer that checks an invariant, and adds each breach to the {@link Violations} of its run.
+ * An observer that checks an invariant, and adds each violation to the {@link Violations} of its run.
  *
  * <p>A check gets only the events that it may judge. Nothing is promised of a Byzantine replica, so its executions and
  * states are left out. Of the sent messages a check gets those of the ordering protocol, once for all their receivers.

@@ -10,7 +10,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
@@ -66,7 +66,7 @@ public sealed interface SimEvent {
      * @param executor the replica's executor after the batch; an observer must not change it
      */
     record Executed(
-            long atMicros, int replicaId, List<ByteString> envelopes, Execution execution, BatchExecutor executor)
+            long atMicros, int replicaId, List<ByteString> envelopes, BatchOutcome execution, BatchExecutor executor)
             implements AtReplica {
         public Executed {
             envelopes = ImmutableList.copyOf(envelopes);

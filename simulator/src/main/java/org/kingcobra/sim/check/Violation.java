@@ -7,10 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A breach of an invariant.
+ * The report that an invariant does not hold.
  *
  * @param invariant the invariant that was violated
- * @param atMicros the virtual time of the breach
+ * @param atMicros the virtual time of the violation
  * @param node the replica or client at which it was seen; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it concerns; 0 if it concerns none
  * @param what one sentence that describes it

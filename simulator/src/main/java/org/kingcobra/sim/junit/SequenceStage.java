@@ -32,11 +32,11 @@ public final class SequenceStage {
     private static final int FRESH_SEARCHES = 50;
 
     private final Sim sim;
-    private final Optional<Processes> processes;
+    private final Optional<ProcessIsolation> processes;
     private final CommandTally tally;
     private boolean isFinished;
 
-    SequenceStage(Sim sim, Optional<Processes> processes, CommandTally tally) {
+    SequenceStage(Sim sim, Optional<ProcessIsolation> processes, CommandTally tally) {
         this.sim = sim;
         this.processes = processes;
         this.tally = tally;
@@ -55,7 +55,7 @@ public final class SequenceStage {
         sim.workload().checkServices();
         SequenceStage stage = new SequenceStage(
                 sim,
-                Processes.of(
+                ProcessIsolation.of(
                         sim,
                         new TestMethod(
                                 instance.<Class<?>>map(Object::getClass).orElse(method.getDeclaringClass()),
@@ -112,9 +112,9 @@ public final class SequenceStage {
             throw error(failure.get(), seed, number, "");
         }
         for (int next = number; next < number + FRESH_SEARCHES; next++) {
-            check(fresh(), seed, next, "\n" + Processes.STATIC_STATE);
+            check(fresh(), seed, next, "\n" + ProcessIsolation.STATIC_STATE);
         }
-        throw error(failure.get(), seed, number, "\n" + Processes.PASSES_WHEN_FRESH);
+        throw error(failure.get(), seed, number, "\n" + ProcessIsolation.PASSES_WHEN_FRESH);
     }
 
     /** The report of a failing schedule as a shrunk sequence; empty if the failure needs the ordering protocol. */
@@ -146,7 +146,7 @@ public final class SequenceStage {
     }
 
     private boolean hasStaticState() {
-        return processes.filter(Processes::haveStaticState).isPresent();
+        return processes.filter(ProcessIsolation::haveStaticState).isPresent();
     }
 
     private Sequences reusing(boolean reloads) {

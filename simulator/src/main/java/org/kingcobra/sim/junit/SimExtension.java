@@ -38,8 +38,9 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
         Sim sim = sim(context);
         try {
             ReportPage page = new ReportPage(described.toString());
-            for (String line :
-                    new SimRuns(sim, Processes.of(sim, described), test, page, SimRuns.SHRINKING_RUNS_MAX).run()) {
+            for (String line : new SimRuns(
+                            sim, ProcessIsolation.of(sim, described), test, page, SimRuns.SHRINKING_RUNS_MAX)
+                    .run()) {
                 context.publishReportEntry("never succeeded", line);
                 System.getLogger(SimTest.class.getName()).log(Level.WARNING, described + ": " + line);
             }

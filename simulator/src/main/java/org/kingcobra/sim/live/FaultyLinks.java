@@ -21,7 +21,7 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -44,8 +44,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.fault.Behaviour;
-import org.kingcobra.sim.internal.actors.CoreDraws;
-import org.kingcobra.sim.internal.actors.Pieces;
+import org.kingcobra.sim.internal.actors.CoreCommandGenerator;
+import org.kingcobra.sim.internal.actors.ReplayMaterial;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.byzantine.CollusionPlan;
@@ -215,9 +215,9 @@ final class FaultyLinks implements AutoCloseable {
         }
 
         @Override
-        public void notice(int from, Notice notice, Consumer<Notice> client) {
+        public void notice(int from, ReplicaNotice notice, Consumer<ReplicaNotice> client) {
             FaultyEndpoint sender = endpoints.get(from);
-            if (sender != null && notice instanceof Notice.Leader leader) {
+            if (sender != null && notice instanceof ReplicaNotice.Leader leader) {
                 onThread(() -> sender.hints(leader.hint(), client));
             } else {
                 direct.notice(from, notice, client);
@@ -242,7 +242,7 @@ final class FaultyLinks implements AutoCloseable {
         private final RandomStream replicaRandom;
         private @Nullable Tapped links;
         private @Nullable Consumer<SignedReply> client;
-        private @Nullable Consumer<Notice> hintedClient;
+        private @Nullable Consumer<ReplicaNotice> hintedClient;
         private long said;
 
         FaultyEndpoint(int replicaId) {
@@ -280,17 +280,17 @@ final class FaultyLinks implements AutoCloseable {
             faulty.answer(identities.size(), honest);
         }
 
-        void hints(LeaderHint honest, Consumer<Notice> to) {
+        void hints(LeaderHint honest, Consumer<ReplicaNotice> to) {
             hintedClient = to;
             faulty.hint(identities.size(), honest);
         }
 
         @Override
         public void hint(int node, LeaderHint hint) {
-            Consumer<Notice> to = hintedClient;
+            Consumer<ReplicaNotice> to = hintedClient;
             if (to != null) {
                 said++;
-                to.accept(new Notice.Leader(hint));
+                to.accept(new ReplicaNotice.Leader(hint));
             }
         }
 
@@ -334,13 +334,13 @@ final class FaultyLinks implements AutoCloseable {
             } catch (MalformedStateException e) {
                 throw new IllegalStateException("expected a replica's own state to restore", e);
             }
-            CoreDraws draws = new CoreDraws(
+            CoreCommandGenerator generator = new CoreCommandGenerator(
                     replicaRandom,
-                    new Pieces(replicaRandom),
+                    new ReplayMaterial(replicaRandom),
                     this::membership,
                     () -> Identities.generate().id());
             RequestedOperation command = new RequestedOperation(
-                    CoreCommands.TAG, draws.any(identity(), core).toByteString());
+                    CoreCommands.TAG, generator.any(identity(), core).toByteString());
             long number = core.firstFreeOperation(identity().id());
             return Optional.of(new EnvelopeSigner(group(), identity()).sign(number, number, List.of(command)));
         }

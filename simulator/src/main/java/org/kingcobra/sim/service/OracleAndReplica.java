@@ -13,12 +13,12 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.check.ServiceExceptions;
+import org.kingcobra.sim.internal.check.ServiceExceptionCheck;
 
 /**
  * Two instances of the shipped executor that get the same batches, without the ordering protocol. The oracle runs the test's checks
@@ -72,11 +72,11 @@ final class OracleAndReplica {
 
     void execute(List<ByteString> envelopes) {
         DecidedBatch batch = new DecidedBatch(oracle.executor().sequence() + 1, envelopes);
-        Optional<Execution> expected = oracle.hasFailed() ? Optional.empty() : oracle.apply(batch);
+        Optional<BatchOutcome> expected = oracle.hasFailed() ? Optional.empty() : oracle.apply(batch);
         if (oracle.hasFailed() || replica == null) {
             return;
         }
-        Execution actual = replica.apply(batch);
+        BatchOutcome actual = replica.apply(batch);
         if (!actual.chainHead().equals(expected.orElseThrow().chainHead())) {
             diverged(oracle.transcript().firstDifference(expected.get(), actual));
         } else if (hasNewRelease && actual.steps() != expected.get().steps()) {
@@ -138,7 +138,7 @@ final class OracleAndReplica {
             oracle.fail(
                     AGREEMENT,
                     "the services cannot restore their own state: " + e.getMessage(),
-                    ServiceExceptions.stack(e));
+                    ServiceExceptionCheck.stack(e));
         }
     }
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.check.Check;
@@ -26,7 +26,7 @@ import org.kingcobra.sim.check.Violations;
 /** Gives a simulated group's batches to the {@link ServiceOracle}, and compares the correct replicas and the clients' reads with it. */
 final class OracleCheck implements Check {
     /** The oracle after a batch. */
-    private record Outcome(Execution execution, SortedMap<String, Digest> roots, StateImage state) {}
+    private record Outcome(BatchOutcome execution, SortedMap<String, Digest> roots, StateImage state) {}
 
     private final ServiceOracle oracle;
     private final Violations findings;

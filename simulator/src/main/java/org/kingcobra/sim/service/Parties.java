@@ -36,7 +36,7 @@ final class Parties {
 
     private record Wish(RequestedOperation command, Consumer<Reply> then) {}
 
-    private final List<Sender> keys;
+    private final List<ScriptedClient> keys;
     private final List<String> names;
     private final boolean isAuthority;
     private final Map<ClientId, String> partyByClient = new TreeMap<>();
@@ -48,7 +48,7 @@ final class Parties {
     Parties(Genesis genesis, List<ClientId> ownKeys, List<ClientId> generating, List<ClientId> participants) {
         List<ClientId> clients = ImmutableList.copyOf(Iterables.concat(generating, participants));
         Map<ClientId, String> charter = genesis.charter().parties();
-        keys = ownKeys.stream().map(key -> new Sender()).toList();
+        keys = ownKeys.stream().map(key -> new ScriptedClient()).toList();
         names = ownKeys.stream().filter(charter::containsKey).map(charter::get).toList();
         isAuthority = genesis.authorityKeys().containsAll(ownKeys);
         if (!names.isEmpty()) {
@@ -59,7 +59,7 @@ final class Parties {
         }
     }
 
-    Sender key(int number) {
+    ScriptedClient key(int number) {
         return keys.get(number);
     }
 

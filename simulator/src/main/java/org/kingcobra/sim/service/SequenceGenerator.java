@@ -49,7 +49,7 @@ final class SequenceGenerator {
     private static final List<Integer> TURNS_IN_A_ROW = List.of(1, 1, 1, 2, 6);
 
     /** A timer that is due later stands for "never". */
-    private static final long JUMP_MICROS_MAX = 3_650 * Scalars.DAY_MICROS;
+    private static final long JUMP_MICROS_MAX = 3_650 * ScalarGenerator.DAY_MICROS;
 
     private final ServiceSim<?> test;
     private final SequenceRun run;
@@ -96,7 +96,8 @@ final class SequenceGenerator {
                 .toList();
         boolean pursues = !oneInActs.isEmpty() && length <= MIX_LENGTH_MAX && random.below(2) == 0;
         if (!oneInActs.isEmpty()) {
-            run.apply(new Advance(Scalars.SECOND_MICROS)); // The court refuses a case before the first clock reading.
+            run.apply(new Advance(
+                    ScalarGenerator.SECOND_MICROS)); // The court refuses a case before the first clock reading.
         }
         for (int turn = 0; turn < length && !run.hasFailed(); turn++) {
             if (mixLength > 0 && turn % mixLength == 0) {
@@ -234,7 +235,7 @@ final class SequenceGenerator {
 
     /** Bugs gather at deadlines, so many jumps end exactly on one, or a microsecond beside it. */
     private void jump(boolean isFar) {
-        Scalars scalars = new Scalars(random, Scalars.Magnitude.SMALL);
+        ScalarGenerator scalars = new ScalarGenerator(random, ScalarGenerator.Magnitude.SMALL);
         long now = run.view().nowMicros();
         long target = switch (random.below(isFar ? 8 : 4)) {
             case 0 -> LongMath.saturatedAdd(run.nextDueMicros(), scalars.offByOne());

@@ -37,7 +37,7 @@ final class SequenceShrinker {
     private static final int SHORT_LENGTH = 24;
 
     private static final List<Long> TIME_UNITS_MICROS =
-            List.of(Scalars.DAY_MICROS, 3_600_000_000L, 60_000_000L, 1_000_000L, 1_000L);
+            List.of(ScalarGenerator.DAY_MICROS, 3_600_000_000L, 60_000_000L, 1_000_000L, 1_000L);
 
     private final IntFunction<SequenceRun> newRun;
     private final ValueSimplifier values;
@@ -341,7 +341,7 @@ final class SequenceShrinker {
                 .orElse(1L);
         SortedSet<Long> shorter = new TreeSet<>(TIME_UNITS_MICROS);
         shorter.addAll(List.of(jump / 2 / unit * unit, jump / unit * unit));
-        for (long candidate : shorter.subSet(Math.min(Scalars.SECOND_MICROS, jump), jump)) {
+        for (long candidate : shorter.subSet(Math.min(ScalarGenerator.SECOND_MICROS, jump), jump)) {
             List<SequenceStep> earlier = new ArrayList<>(steps());
             earlier.set(at, new Advance(previous + candidate));
             if (accepts(earlier)) {

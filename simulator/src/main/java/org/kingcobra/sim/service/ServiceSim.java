@@ -26,7 +26,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.SimulatedParticipants;
-import org.kingcobra.sim.internal.check.ServiceExceptions;
+import org.kingcobra.sim.internal.check.ServiceExceptionCheck;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
@@ -469,7 +469,7 @@ public final class ServiceSim<S> {
     }
 
     boolean expects(Throwable thrown) {
-        return expected.stream().anyMatch(each -> ServiceExceptions.isOf(each, thrown));
+        return expected.stream().anyMatch(each -> ServiceExceptionCheck.isOf(each, thrown));
     }
 
     RecordText text() {

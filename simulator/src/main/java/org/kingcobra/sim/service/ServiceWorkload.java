@@ -186,9 +186,9 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
         private final long clockSpeed;
         private final Parties parties;
         private final ServiceOracle oracle;
-        private final Sender operator = new Sender();
-        private final List<Sender> participants =
-                test.participantKeys().stream().map(key -> new Sender()).toList();
+        private final ScriptedClient operator = new ScriptedClient();
+        private final List<ScriptedClient> participants =
+                test.participantKeys().stream().map(key -> new ScriptedClient()).toList();
         private final Map<ClientId, Draw> draws = new TreeMap<>();
         /** By client, the commands that simulated participants send with its key. They go out with its next envelope. */
         private final ListMultimap<Integer, RequestedOperation> lent = LinkedListMultimap.create();
@@ -270,7 +270,7 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
                 }
                 return;
             }
-            Sender sender = move.sender() == SequenceStep.Send.OPERATOR
+            ScriptedClient sender = move.sender() == SequenceStep.Send.OPERATOR
                     ? operator
                     : participants.get(SequenceStep.Send.participantOf(move.sender()));
             if (sender.unansweredCount() < generated.together()) {

@@ -18,7 +18,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
@@ -109,7 +109,7 @@ final class Transcript {
     }
 
     /** The first answer or event in which a replica's execution of a batch differs from the oracle's. */
-    Optional<String> firstDifference(Execution alone, Execution replica) {
+    Optional<String> firstDifference(BatchOutcome alone, BatchOutcome replica) {
         if (alone.tree().root().equals(replica.tree().root())) {
             return Optional.empty();
         }

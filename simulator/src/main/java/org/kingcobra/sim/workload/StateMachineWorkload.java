@@ -135,7 +135,7 @@ public record StateMachineWorkload(
             }
         }
 
-        /** A check that reports the collected breaches at the next executed batch, which gives them a time. */
+        /** A check that reports the collected violations at the next executed batch, which gives them a time. */
         Check reportingTo(Violations findings) {
             return event -> {
                 if (event instanceof Executed executed) {

@@ -9,13 +9,13 @@ import net.jqwik.api.constraints.CharRange;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.StringLength;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
-import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.internal.plan.SwarmParameters;
 import org.kingcobra.sim.random.RandomStream;
 
 class FaultPlanProperties {
     private static FaultPlan plan(long seed, int replicas) {
         RandomStream random = RandomStream.named(seed, "plan");
-        return PlanGenerator.generate(random, Swarm.draw(random, replicas, 0));
+        return PlanGenerator.generate(random, SwarmParameters.draw(random, replicas, 0));
     }
 
     @Property

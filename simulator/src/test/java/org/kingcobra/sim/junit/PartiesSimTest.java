@@ -352,7 +352,7 @@ class PartiesSimTest {
     void aRestartEmptiesAStaticCache() throws ReflectiveOperationException {
         Sim sim = new Sim();
         caching(sim);
-        Optional<Processes> processes = Processes.of(
+        Optional<ProcessIsolation> processes = ProcessIsolation.of(
                 sim, new TestMethod(getClass(), getClass().getDeclaredMethod("caching", Sim.class), List.of(this)));
         Function<String, SimRuns> under =
                 faults -> new SimRuns(sim, processes, new Settings(1, CALM + faults), new ReportPage("page"), 0);

@@ -62,7 +62,7 @@ class SequenceStageTest {
         more.accept(sim);
         TestMethod method =
                 new TestMethod(getClass(), getClass().getDeclaredMethod("describe", Sim.class), List.of(this));
-        return new SimRuns(sim, Processes.of(sim, method), settings, new ReportPage("page"), 0);
+        return new SimRuns(sim, ProcessIsolation.of(sim, method), settings, new ReportPage("page"), 0);
     }
 
     private static SimRuns runs(Sim sim, Settings settings) {

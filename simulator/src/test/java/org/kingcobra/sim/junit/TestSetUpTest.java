@@ -52,7 +52,7 @@ class TestSetUpTest {
         Sim sim = new Sim();
         fieldsReachTheReplica(sim);
 
-        assertTrue(Processes.of(
+        assertTrue(ProcessIsolation.of(
                         sim,
                         new TestMethod(
                                 getClass(),

@@ -20,7 +20,7 @@ final class OperationBugs {
                         "voter-retires-before-its-successor-votes",
                         "a voter stops as soon as it has a successor, so a planned key rotation counts as a fault",
                         new Edit(
-                                INTERNAL + "replica.Reconfiguring",
+                                INTERNAL + "replica.ReconfigurationHandler",
                                 ".filter(this::isOver)",
                                 ".filter(last -> isOver(last) || last.members().values().stream().anyMatch(member -> member.succeeds(config.replica().replicaId())))")),
                 bug(
@@ -40,8 +40,8 @@ final class OperationBugs {
                                 "a replica that starts from a snapshot counts the quorums of its old group file",
                                 new Edit(
                                         INTERNAL + "order.OrderState",
-                                        "this.past = new PastVotes();",
-                                        "this.past = new PastVotes(); this.isRestored = incarnation.stable().isPresent();"),
+                                        "this.past = new RegencyHistory();",
+                                        "this.past = new RegencyHistory(); this.isRestored = incarnation.stable().isPresent();"),
                                 new Edit(
                                         INTERNAL + "order.OrderState",
                                         "int quorum() { return membership.size()",
@@ -159,7 +159,7 @@ final class OperationBugs {
                         "latest-token-witnessed",
                         "a witness stores the latest boot token of a peer, not the first",
                         new Edit(
-                                INTERNAL + "replica.BootPoll",
+                                INTERNAL + "replica.FirstBootPoll",
                                 "return record.getWitnessed(replicaId).isEmpty()",
                                 "return !record.getWitnessed(replicaId).equals(token)")),
                 bug(
@@ -173,7 +173,7 @@ final class OperationBugs {
                         "one-announcer-makes-a-history",
                         "a replica joins a history that a single peer announces without a proof",
                         new Edit(
-                                INTERNAL + "replica.Announcements",
+                                INTERNAL + "replica.HistoryAnnouncements",
                                 "candidate.proof.isPresent() || hasCorrectAnnouncer(candidate, group)",
                                 "true")),
                 bug(
@@ -187,7 +187,7 @@ final class OperationBugs {
                         "non-founder-votes-at-once",
                         "a replica whose token is not in a founding votes there as its first incarnation",
                         new Edit(
-                                INTERNAL + "replica.BootPoll",
+                                INTERNAL + "replica.FirstBootPoll",
                                 "if (confirming > voters.f()) {",
                                 "if (confirming >= 0) {")));
     }

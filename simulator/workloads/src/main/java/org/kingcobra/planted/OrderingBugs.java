@@ -17,16 +17,16 @@ final class OrderingBugs {
                 bug(
                         "same-vote-counts-again",
                         "messages are counted, not the replicas that sent them",
-                        in("VoteBox", "isCovered && !earlier.contradicts(vote)", "false"),
-                        in("VoteBox", "verified.removeIf(earlier -> isRival(earlier, vote, installed));", "")),
+                        in("VoteCollector", "isCovered && !earlier.contradicts(vote)", "false"),
+                        in("VoteCollector", "verified.removeIf(earlier -> isRival(earlier, vote, installed));", "")),
                 bug(
                         "unequal-votes-add-up",
                         "a certificate needs Q votes of a regency, for any mix of values",
-                        in("VoteBox", " && vote.digest().equals(any.digest())", "")),
+                        in("VoteCollector", " && vote.digest().equals(any.digest())", "")),
                 bug(
                         "votes-of-all-regencies-add-up",
                         "a certificate needs Q votes for a value, from any regencies",
-                        in("VoteBox", "vote.slot().equals(any.slot()) && ", "")),
+                        in("VoteCollector", "vote.slot().equals(any.slot()) && ", "")),
                 bug(
                         "accepts-on-old-writes",
                         "an ACCEPT rests on WRITEs of an earlier regency",
@@ -52,7 +52,7 @@ final class OrderingBugs {
                 bug(
                         "bare-quorum-believed",
                         "Q unverified votes pass for a certificate",
-                        in("VoteBox", "- invalidMax", "")),
+                        in("VoteCollector", "- invalidMax", "")),
                 bug(
                         "relayed-vote-believed",
                         "a link vouches for the votes of other replicas",
@@ -73,7 +73,7 @@ final class OrderingBugs {
                 bug(
                         "votes-beyond-the-window",
                         "a replica votes although it has not executed the batch one window earlier",
-                        in("Instances", " && sequence <= executed + settings.window()", "")),
+                        in("ConsensusLog", " && sequence <= executed + settings.window()", "")),
                 bug(
                         "votes-before-the-sync",
                         "a replica proposes and votes in a regency that no SYNC has started",
@@ -89,7 +89,7 @@ final class OrderingBugs {
                         "contradicting-proposals-forgiven",
                         "a leader that proposes two values for a slot is not reported",
                         in(
-                                "Proposing",
+                                "Proposer",
                                 ".ifPresent(first -> leaderChange.accuse(new Evidence.Equivocation(first, vote)));",
                                 ".isPresent();")),
                 bug(
@@ -129,14 +129,14 @@ final class OrderingBugs {
                         "sync-forgets-locks",
                         "the new regency starts from decisions alone",
                         in(
-                                "SyncChoice",
+                                "ReproposalChoice",
                                 "if (known.sequence() > executed)",
                                 "if (known.sequence() > executed && known.kind() == SignedKind.ACCEPT)")),
                 bug(
                         "sync-takes-the-oldest-lock",
                         "of two locks the one of the lowest regency is chosen",
                         in(
-                                "SyncChoice",
+                                "ReproposalChoice",
                                 ": known.slot().regency())",
                                 ": Long.MAX_VALUE - 1 - known.slot().regency())")),
                 bug(

@@ -16,26 +16,28 @@ final class RecoveryBugs {
                 bug(
                         "write-forgotten-at-restart",
                         "after a restart a replica has forgotten its WRITEs",
-                        new Edit(ORDER + "Instances", "instance.recallWrite(wrote.write());", "")),
+                        new Edit(ORDER + "ConsensusLog", "instance.recallWrite(wrote.write());", "")),
                 bug(
                         "lock-forgotten-at-restart",
                         "after a restart a replica has forgotten its ACCEPTs",
                         new Edit(
-                                ORDER + "Instances",
+                                ORDER + "ConsensusLog",
                                 ".ifPresent(instance -> instance.recallAccept(accepted.accept(), accepted.lock()));",
                                 ".isPresent();")),
                 bug(
                         "stop-forgotten-at-restart",
                         "after a restart a replica votes in a regency that it had stopped",
                         new Edit(
-                                ORDER + "PastVotes",
-                                "stops.merge(stopped.stop().slot().membership(), stopped.stop(), PastVotes::later);",
+                                ORDER + "RegencyHistory",
+                                "stops.merge(stopped.stop().slot().membership(), stopped.stop(), RegencyHistory::later);",
                                 "")),
                 bug(
                         "leads-again-after-restart",
                         "after a restart a leader proposes in the regency in which it had proposed before",
                         new Edit(
-                                ORDER + "PastVotes", "return lastLed != null && lastLed >= regency;", "return false;")),
+                                ORDER + "RegencyHistory",
+                                "return lastLed != null && lastLed >= regency;",
+                                "return false;")),
                 bug(
                         "votes-without-memory",
                         "a replica that has lost its disk votes at once",

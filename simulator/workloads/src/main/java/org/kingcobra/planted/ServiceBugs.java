@@ -31,11 +31,11 @@ final class ServiceBugs {
                 bug(
                         "command-executed-again",
                         "the execution of an operation is not recorded",
-                        in("session.EnvelopeExecution", "run.ifPresent(window::remember);", "")),
+                        in("session.EnvelopeExecution", "run.ifPresent(session::remember);", "")),
                 bug(
                         "floor-not-kept",
                         "a client's lower floor replaces a higher one",
-                        in("session.ClientWindow", "if (newFloor > floor) {", "if (newFloor != floor) {")),
+                        in("session.ClientSession", "if (newFloor > floor) {", "if (newFloor != floor) {")),
                 bug(
                         "order-of-arrival-in-state",
                         "a state's digest follows the order in which entries came",
@@ -62,20 +62,20 @@ final class ServiceBugs {
                         "an instance that another instance of its key has evicted can execute its operations again",
                         in(
                                 "session.ClientTable",
-                                "return drop(Collections.min(windowsOf(key), IDLE_FIRST));",
-                                "return 0 * drop(Collections.min(windowsOf(key), IDLE_FIRST));")),
+                                "return drop(Collections.min(sessionsOf(key), IDLE_FIRST));",
+                                "return 0 * drop(Collections.min(sessionsOf(key), IDLE_FIRST));")),
                 bug(
-                        "instances-share-a-window",
+                        "instances-share-a-session",
                         "all instances of a key have one floor and one set of numbers",
                         in(
                                 "execution.BatchExecution",
-                                "windows.open(envelope.sender(), party);",
-                                "windows.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()), party);")),
+                                "sessions.open(envelope.sender(), party);",
+                                "sessions.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()), party);")),
                 bug(
                         "each-service-catches-up-by-itself",
                         "overdue work runs service by service, not in the order of its due times",
                         in(
-                                "execution.DueWork",
+                                "execution.DueWorkRunner",
                                 "dueMicros < earliest.map(Next::dueMicros).orElse(Long.MAX_VALUE)",
                                 "earliest.isEmpty()")),
                 bug(
@@ -183,7 +183,7 @@ final class ServiceBugs {
                         "live-coin-reaped",
                         "the reaper mistakes a position in its list for a serial number",
                         new Edit(
-                                "org.kingcobra.mac.Reaper",
+                                "org.kingcobra.mac.CoinReaper",
                                 "long coin = waiting.get((int) (end % WAITING_MAX));",
                                 "long coin = end + 1;"),
                         new Edit(
@@ -288,11 +288,11 @@ final class ServiceBugs {
                         "seal-does-not-bind",
                         "an arbiter may reveal another vote than the one that it has sealed",
                         new Edit(
-                                COURT + "Procedure",
+                                COURT + "CaseProcedure",
                                 "orElseThrow().seal().equals(seal), CourtStatus.SEAL_MISMATCH);",
                                 "orElseThrow().seal().isPresent(), CourtStatus.SEAL_MISMATCH);"),
                         new Edit(
-                                COURT + "Procedure",
+                                COURT + "CaseProcedure",
                                 "new Ballot(call.client(), seal, ",
                                 "new Ballot(call.client(), open.panel().ballot(call.client()).orElseThrow().seal(), ")),
                 bug(
@@ -303,7 +303,7 @@ final class ServiceBugs {
                         "stage-never-ends",
                         "the deadline of a silent panel is extended again and again",
                         new Edit(
-                                COURT + "Procedure",
+                                COURT + "CaseProcedure",
                                 "case SEAL -> endSealing(open, call);",
                                 "case SEAL -> cases.begin(open, open.awaited().isEmpty() ? Phase.REVEAL : Phase.SEAL, call);")));
     }
@@ -346,7 +346,7 @@ final class ServiceBugs {
                         "suspended-seller-sells",
                         "the market gives orders to a suspended seller",
                         new Edit(
-                                REQUEST + "Router",
+                                REQUEST + "SellerSelector",
                                 "call.standing(provider) == Standing.GOOD",
                                 "call.standing(provider) != Standing.UNBONDED")),
                 bug(

@@ -22,7 +22,8 @@ import org.kingcobra.sim.workload.Size;
 
 /**
  * A simulated sensor. It signs a true or a false reading in each round, and sometimes queries the result. The first
- * sensor owns the channel, and is also the bridge of {@link HeldSensors} and of the {@link Depot}, whose channel it tries to delete.
+ * sensor owns the channel, and is also the bridge of {@link BridgedSensors} and of the {@link ChannelOwnerService},
+ * whose channel it tries to delete.
  */
 final class SensorActor extends ServiceUser {
     private static final int OWNER = 0;
@@ -52,8 +53,8 @@ final class SensorActor extends ServiceUser {
         }
         if (me == OWNER && hasNotBegun()) {
             ask(envelope, new CreateChannel(config.channel(), config.rules()));
-            ask(envelope, new CreateChannel(HeldSensors.CHANNEL, HeldSensors.rules(config.owner())));
-            ask(envelope, new Depot.OpenDepot());
+            ask(envelope, new CreateChannel(BridgedSensors.CHANNEL, BridgedSensors.rules(config.owner())));
+            ask(envelope, new ChannelOwnerService.OpenDepot());
             isOpen = true;
         }
         if (!isOpen) {
@@ -65,11 +66,11 @@ final class SensorActor extends ServiceUser {
             return envelope;
         }
         if (me == OWNER && random.below(2) == 0) {
-            ask(envelope, HeldSensors.values(bridged++));
+            ask(envelope, BridgedSensors.values(bridged++));
         } else if (me == OWNER) {
-            ask(envelope, Depot.values(forDepot++));
+            ask(envelope, ChannelOwnerService.values(forDepot++));
             if (forDepot % ONE_IN_ASKS == 1) {
-                ask(envelope, new DeleteChannel(Depot.CHANNEL));
+                ask(envelope, new DeleteChannel(ChannelOwnerService.CHANNEL));
             }
         }
         int count = 1 + random.below(size.together());

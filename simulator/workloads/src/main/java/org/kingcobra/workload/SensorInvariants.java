@@ -6,7 +6,7 @@ import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.internal.execution.Execution.Answer;
+import org.kingcobra.bft.internal.execution.BatchOutcome.Answer;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.FusionResult.Fused;
@@ -27,13 +27,14 @@ import org.kingcobra.sim.check.Violations;
  * Checks {@code fusion-is-sound} and {@code no-false-accusation}. The invariant {@code fusion-is-sound}: a fused
  * interval lies within the hull of the honest readings, and contains the true value if no sensor was missing
  * (docs/explanation/fusion.md). The invariant {@code no-false-accusation}: no honest sensor is convicted, and a held
- * value is evidence once. The {@link Depot} must keep its channel, hear exactly its rounds, and get the truth in each.
+ * value is evidence once. The {@link ChannelOwnerService} must keep its channel, hear exactly its rounds, and get the
+ * truth in each.
  */
 final class SensorInvariants implements Check {
     private final FusionConfig config;
     private final int honest;
     private final Violations findings;
-    private final HeldSensors held = new HeldSensors();
+    private final BridgedSensors held = new BridgedSensors();
     private long checked;
     private long depotRounds;
 
@@ -67,15 +68,16 @@ final class SensorInvariants implements Check {
     }
 
     private void judgeHeld(Executed event) {
-        List<ClosedRound> rounds = closedIn(event, HeldSensors.CHANNEL);
+        List<ClosedRound> rounds = closedIn(event, BridgedSensors.CHANNEL);
         if (rounds.isEmpty()) {
             return;
         }
         rounds.forEach(round -> held.close(round.round()));
         FusionService service = event.executor().service(FusionService.class);
-        List<Sensor> sensors = HeldSensors.rules(config.owner()).sensors();
+        List<Sensor> sensors = BridgedSensors.rules(config.owner()).sensors();
         for (int i = 0; i < sensors.size(); i++) {
-            long compared = service.record(HeldSensors.CHANNEL, sensors.get(i).id())
+            long compared = service.record(
+                            BridgedSensors.CHANNEL, sensors.get(i).id())
                     .counts()
                     .compared();
             if (compared != held.comparisons(i)) {
@@ -89,10 +91,10 @@ final class SensorInvariants implements Check {
     }
 
     private void judgeDepot(Executed event) {
-        for (ClosedRound round : closedIn(event, Depot.CHANNEL)) {
+        for (ClosedRound round : closedIn(event, ChannelOwnerService.CHANNEL)) {
             depotRounds++;
             if (round.value()
-                    .filter(value -> value.estimate().compareTo(Depot.TRUTH) == 0)
+                    .filter(value -> value.estimate().compareTo(ChannelOwnerService.TRUTH) == 0)
                     .isEmpty()) {
                 add(FUSION_IS_SOUND, event, round + " lacks the value on which all honest sensors agree");
             }
@@ -100,14 +102,14 @@ final class SensorInvariants implements Check {
                 add(FUSION_IS_SOUND, event, round + " was fused with the excluded sensor, or without an honest one");
             }
         }
-        long heard = event.executor().service(Depot.class).heard();
+        long heard = event.executor().service(ChannelOwnerService.class).heard();
         if (heard != depotRounds) {
             add(FUSION_IS_SOUND, event, "the depot has heard " + heard + " rounds, but its channel had " + depotRounds);
         }
         if (heard > 0
                 && event.executor()
                         .service(FusionService.class)
-                        .config(Depot.CHANNEL)
+                        .config(ChannelOwnerService.CHANNEL)
                         .isEmpty()) {
             add(FUSION_IS_SOUND, event, "a client has deleted the depot's channel");
         }

@@ -92,7 +92,7 @@ public final class SensorWorkload implements Workload {
 
         @Override
         public List<Mount> mounts() {
-            return List.of(FusionService.MOUNT, Depot.MOUNT);
+            return List.of(FusionService.MOUNT, ChannelOwnerService.MOUNT);
         }
 
         @Override

@@ -14,7 +14,7 @@ import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -69,7 +69,7 @@ class MoneyInvariantsTest {
         if (forLedger.equals(forModel)) {
             assertEquals(Optional.of(reply), expected);
         }
-        Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
+        BatchOutcome execution = new BatchOutcome(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
         invariants.on(new Executed(sequence, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
     }
 

@@ -16,8 +16,8 @@ import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.Execution.Answer;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.BatchOutcome.Answer;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
@@ -47,7 +47,7 @@ class SensorWorkloadTest {
     private static final List<ClientId> IDS = SENSORS.stream().map(Identity::id).toList();
     private static final FusionConfig CONFIG = FusionConfig.first("room", IDS.get(0), SensorWorkload.rules(IDS));
 
-    private final ServiceHarness harness = ServiceHarness.with(FusionService.MOUNT, Depot.MOUNT);
+    private final ServiceHarness harness = ServiceHarness.with(FusionService.MOUNT, ChannelOwnerService.MOUNT);
 
     /** Passes closed rounds to invariants that assume the given number of honest sensors. */
     private List<Violation> found(int honest) {
@@ -55,7 +55,7 @@ class SensorWorkloadTest {
         SensorInvariants invariants = new SensorInvariants(CONFIG, honest, findings);
         List<Answer> leaves =
                 harness.events().stream().map(SensorWorkloadTest::leaf).toList();
-        Execution execution = new Execution(1, harness.chainHead(), leaves, new MerkleTree(List.of()));
+        BatchOutcome execution = new BatchOutcome(1, harness.chainHead(), leaves, new MerkleTree(List.of()));
         invariants.on(new Executed(0, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
         return findings.list();
     }
@@ -122,11 +122,11 @@ class SensorWorkloadTest {
         measure();
         harness.advance(Duration.ofSeconds(1));
         FusionService service = harness.service(FusionService.class);
-        ClientId faulty = HeldSensors.rules(CONFIG.owner())
+        ClientId faulty = BridgedSensors.rules(CONFIG.owner())
                 .sensors()
-                .get(HeldSensors.FAULTY)
+                .get(BridgedSensors.FAULTY)
                 .id();
-        assertTrue(service.record(Depot.CHANNEL, faulty).counts().alarms() > 1);
+        assertTrue(service.record(ChannelOwnerService.CHANNEL, faulty).counts().alarms() > 1);
         assertEquals(List.of(), found(HONEST));
     }
 

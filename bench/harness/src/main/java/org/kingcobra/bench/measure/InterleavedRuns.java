@@ -7,15 +7,15 @@ import java.util.stream.IntStream;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 
 /**
- * Measures several entrants under one kind of load. They take turns window by window, in a rotating order, so that
- * other load on the machine affects all alike. The last entrant is compared to each of the others, round by round.
+ * Measures several systems under one kind of load. They take turns window by window, in a rotating order, so that
+ * other load on the machine affects all alike. The last system is compared to each of the others, round by round.
  */
 public final class InterleavedRuns {
-    private final List<Entrant> entrants;
+    private final List<MeasuredSystem> systems;
 
     /** One measured system with its load. */
-    public record Entrant(String name, String title, String unit, Load load) {
-        /** Runs one window. A failure names the entrant. */
+    public record MeasuredSystem(String name, String title, String unit, Load load) {
+        /** Runs one window. A failure names the system. */
         Window measure(long nanos) {
             try {
                 return load.measure(nanos);
@@ -25,40 +25,40 @@ public final class InterleavedRuns {
         }
     }
 
-    public InterleavedRuns(List<Entrant> entrants) {
-        this.entrants = List.copyOf(entrants);
+    public InterleavedRuns(List<MeasuredSystem> systems) {
+        this.systems = List.copyOf(systems);
     }
 
     public List<BenchRow> run(WindowPlan pace, Consumer<String> progress) {
         List<List<Window>> windows = new ArrayList<>();
-        for (Entrant entrant : entrants) {
-            progress.accept("warming up " + entrant.name());
+        for (MeasuredSystem system : systems) {
+            progress.accept("warming up " + system.name());
             windows.add(new ArrayList<>());
             if (pace.warmupMillis() > 0) {
-                var unused = entrant.measure(pace.warmupNanos());
+                var unused = system.measure(pace.warmupNanos());
             }
         }
         for (int round = 0; round < pace.windows(); round++) {
-            for (int turn = 0; turn < entrants.size(); turn++) {
-                int who = (round + turn) % entrants.size();
-                progress.accept("measuring " + entrants.get(who).name());
-                windows.get(who).add(entrants.get(who).measure(pace.windowNanos()));
+            for (int turn = 0; turn < systems.size(); turn++) {
+                int who = (round + turn) % systems.size();
+                progress.accept("measuring " + systems.get(who).name());
+                windows.get(who).add(systems.get(who).measure(pace.windowNanos()));
             }
         }
-        return IntStream.range(0, entrants.size())
+        return IntStream.range(0, systems.size())
                 .mapToObj(who -> row(who, windows))
                 .toList();
     }
 
     private BenchRow row(int who, List<List<Window>> windows) {
-        Entrant entrant = entrants.get(who);
-        int last = entrants.size() - 1;
+        MeasuredSystem system = systems.get(who);
+        int last = systems.size() - 1;
         List<PeerRatio> ratios = who < last
                 ? List.of()
                 : IntStream.range(0, last)
                         .mapToObj(peer -> new PeerRatio(
-                                entrants.get(peer).name(), Spread.ofRatios(windows.get(last), windows.get(peer))))
+                                systems.get(peer).name(), Spread.ofRatios(windows.get(last), windows.get(peer))))
                         .toList();
-        return new BenchRow(entrant.name(), entrant.title(), entrant.unit(), windows.get(who), ratios);
+        return new BenchRow(system.name(), system.title(), system.unit(), windows.get(who), ratios);
     }
 }

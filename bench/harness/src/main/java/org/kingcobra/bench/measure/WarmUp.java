@@ -9,9 +9,9 @@ public final class WarmUp {
     private WarmUp() {}
 
     /** Runs windows until the JIT compiler takes less than a tenth of the CPU time or of one core, and 20 at most. */
-    public static void run(InterleavedRuns.Entrant entrant, long windowNanos) {
+    public static void run(InterleavedRuns.MeasuredSystem system, long windowNanos) {
         for (int i = 0; i < WINDOWS_MAX; i++) {
-            CpuTime cpu = entrant.measure(windowNanos).cpu();
+            CpuTime cpu = system.measure(windowNanos).cpu();
             if (cpu.compilerNanos() >= 0
                     && cpu.compilerNanos() < COMPILER_SHARE_MAX * Math.max(cpu.nanos(), windowNanos)) {
                 return;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The number and the length of the windows.
  *
- * @param windows the measured windows of each entrant
+ * @param windows the measured windows of each system
  * @param warmupMillis the length of an unmeasured window before the first
  */
 public record WindowPlan(int windows, int windowMillis, int warmupMillis) {

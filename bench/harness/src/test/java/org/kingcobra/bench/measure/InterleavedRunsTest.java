@@ -7,37 +7,37 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bench.measure.BenchRow.PeerRatio;
-import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.MeasuredSystem;
 
 class InterleavedRunsTest {
     private static final WindowPlan PACE = new WindowPlan(2, 1, 0);
 
     private final List<String> turns = new ArrayList<>();
 
-    private Entrant entrant(String name, long operations) {
-        return new Entrant(name, "title", "operations", nanos -> {
+    private MeasuredSystem system(String name, long operations) {
+        return new MeasuredSystem(name, "title", "operations", nanos -> {
             turns.add(name);
             return Windows.of(operations, 1);
         });
     }
 
     @Test
-    void entrantsTakeTurnsAndNobodyIsAlwaysFirst() {
-        new InterleavedRuns(List.of(entrant("a", 1), entrant("b", 1), entrant("c", 1))).run(PACE, text -> {});
+    void systemsTakeTurnsAndNobodyIsAlwaysFirst() {
+        new InterleavedRuns(List.of(system("a", 1), system("b", 1), system("c", 1))).run(PACE, text -> {});
         assertEquals(List.of("a", "b", "c", "b", "c", "a"), turns);
     }
 
     @Test
     void theWarmUpIsNotCounted() {
-        List<BenchRow> rows = new InterleavedRuns(List.of(entrant("a", 1))).run(new WindowPlan(2, 1, 1), text -> {});
+        List<BenchRow> rows = new InterleavedRuns(List.of(system("a", 1))).run(new WindowPlan(2, 1, 1), text -> {});
         assertEquals(3, turns.size());
         assertEquals(2, rows.get(0).windows().size());
     }
 
     @Test
-    void theLastEntrantIsComparedToEachOfTheOthers() {
+    void theLastSystemIsComparedToEachOfTheOthers() {
         List<BenchRow> rows =
-                new InterleavedRuns(List.of(entrant("a", 2), entrant("b", 4), entrant("c", 8))).run(PACE, text -> {});
+                new InterleavedRuns(List.of(system("a", 2), system("b", 4), system("c", 8))).run(PACE, text -> {});
         assertEquals(List.of(), rows.get(0).ratios());
         assertEquals(List.of(), rows.get(1).ratios());
         assertEquals(
@@ -46,8 +46,8 @@ class InterleavedRunsTest {
     }
 
     @Test
-    void anEntrantThatDoesNotAnswerIsNamed() {
-        Entrant silent = new Entrant("mute", "title", "operations", nanos -> {
+    void aSystemThatDoesNotAnswerIsNamed() {
+        MeasuredSystem silent = new MeasuredSystem("mute", "title", "operations", nanos -> {
             throw new LoadFailedException("no answer");
         });
         LoadFailedException failure = assertThrows(

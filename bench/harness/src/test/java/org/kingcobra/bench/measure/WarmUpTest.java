@@ -11,7 +11,7 @@ class WarmUpTest {
         AtomicInteger count = new AtomicInteger();
         Load load = nanos ->
                 Windows.of(1, 1).withCpu(new CpuTime(100, compilerPercent.applyAsLong(count.incrementAndGet())));
-        WarmUp.run(new InterleavedRuns.Entrant("a", "title", "operations", load), 1);
+        WarmUp.run(new InterleavedRuns.MeasuredSystem("a", "title", "operations", load), 1);
         return count.get();
     }
 

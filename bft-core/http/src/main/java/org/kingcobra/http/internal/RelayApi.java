@@ -35,8 +35,8 @@ import org.kingcobra.bft.internal.observe.RequestLabels;
 import org.kingcobra.bft.internal.observe.RequestLabels.ClaimedName;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.util.CallScope;
-import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.OrderedRead;
@@ -153,7 +153,7 @@ public final class RelayApi extends GatewayApi {
             return ClaimedName.of(operation.service(), operation.payload()).name();
         }
         try {
-            OrderedRead read = Wire.parse(CoreCommandProto.getDefaultInstance(), operation.payload())
+            OrderedRead read = BoundedProtoParser.parse(CoreCommandProto.getDefaultInstance(), operation.payload())
                     .getRead();
             return ClaimedName.of(read.getService(), read.getQuery()).name();
         } catch (InvalidProtocolBufferException e) {
@@ -186,7 +186,8 @@ public final class RelayApi extends GatewayApi {
                     .orElseGet(() -> isServed(operation.service(), operation.payload()));
         }
         try {
-            CoreCommandProto command = Wire.parse(CoreCommandProto.getDefaultInstance(), operation.payload());
+            CoreCommandProto command =
+                    BoundedProtoParser.parse(CoreCommandProto.getDefaultInstance(), operation.payload());
             return command.hasMembershipStatus()
                     || isServed(
                             command.getRead().getService(), command.getRead().getQuery());

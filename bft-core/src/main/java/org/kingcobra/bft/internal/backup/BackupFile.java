@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.Backups;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -73,7 +73,7 @@ public final class BackupFile {
      * @param heads the chain heads and the checksums of writes that replicas had after some batches. Nothing certifies them
      */
     public record Contents(
-            Optional<Recovered.Snapshot> snapshot, List<Message.Decided> decisions, List<HeadProto> heads) {}
+            Optional<RecoveryResult.Snapshot> snapshot, List<Message.Decided> decisions, List<HeadProto> heads) {}
 
     private BackupFile() {}
 
@@ -86,7 +86,7 @@ public final class BackupFile {
                 out.decision(decided);
             }
             if (contents.snapshot().isPresent()) {
-                Recovered.Snapshot snapshot = contents.snapshot().get();
+                RecoveryResult.Snapshot snapshot = contents.snapshot().get();
                 last += snapshot.sequence();
                 out.checkpoint(snapshot.checkpoint(), snapshot.state().summary());
                 for (Page page : snapshot.state().pages()) {
@@ -219,8 +219,8 @@ public final class BackupFile {
         List<Page> pages = entries.get(PAGE).stream().map(Page::from).toList();
         // The batches stay in the file until they are executed.
         Contents contents = new Contents(
-                checkpoint.map(
-                        signed -> new Recovered.Snapshot(signed, new StateImage(only(entries.get(SUMMARY)), pages))),
+                checkpoint.map(signed ->
+                        new RecoveryResult.Snapshot(signed, new StateImage(only(entries.get(SUMMARY)), pages))),
                 Lists.transform(
                         entries.get(DECISION), entry -> decided(entry.bytes()).orElseThrow()),
                 header.getHeadsList());

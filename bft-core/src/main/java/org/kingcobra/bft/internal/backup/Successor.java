@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -90,7 +90,7 @@ public final class Successor {
                         new LogOwner(id, replica, id).encode(),
                         new SecureRandom().nextLong(),
                         ReplicaLog.LogSettings.SEGMENT_BYTES),
-                new Recovered.Snapshot(new Certificate(SignedKind.CHECKPOINT, slot, digest, votes), state)));
+                new RecoveryResult.Snapshot(new Certificate(SignedKind.CHECKPOINT, slot, digest, votes), state)));
         require(storage.append(GroupRecord.FILE, group.toFile()));
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
@@ -40,7 +40,7 @@ public record EnvelopeAnswer(
     private static Optional<EnvelopeAnswer> parse(ByteString bytes, boolean isView) {
         try {
             CodedInputStream leaf =
-                    Wire.bounded(Leaf.getDefaultInstance(), bytes).newCodedInput();
+                    BoundedProtoParser.bounded(Leaf.getDefaultInstance(), bytes).newCodedInput();
             leaf.enableAliasing(isView);
             Leaf parsed = Leaf.parseFrom(leaf);
             leaf.checkLastTagWas(0);

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -333,7 +333,7 @@ public final class EventSequencer {
     /** The event in a leaf; empty if it holds none. */
     public static Optional<PublishedEvent> parse(ByteString leaf) {
         try {
-            Leaf told = Leaf.parseFrom(Wire.bounded(Leaf.getDefaultInstance(), leaf));
+            Leaf told = Leaf.parseFrom(BoundedProtoParser.bounded(Leaf.getDefaultInstance(), leaf));
             return told.hasEvent() ? Optional.of(told.getEvent()) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty(); // not an event at all: others bring it

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.client.ReplyCollector.Position;
 import org.kingcobra.bft.internal.client.ReplyCollector.ReplicaAnswer;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Decoded;
@@ -98,8 +98,8 @@ public final class ReceivedAnswers {
 
     private static Optional<ReplicaAnswer> read(int replica, SignedReply reply) {
         try {
-            Attestation claimed =
-                    Attestation.parseFrom(Wire.bounded(Attestation.getDefaultInstance(), reply.getAttestation()));
+            Attestation claimed = Attestation.parseFrom(
+                    BoundedProtoParser.bounded(Attestation.getDefaultInstance(), reply.getAttestation()));
             Position position = new Position(
                     claimed.getSequence(), claimed.getChainHead(), claimed.getRoot(), claimed.getHistory());
             return Optional.of(new ReplicaAnswer(replica, reply, position, false));

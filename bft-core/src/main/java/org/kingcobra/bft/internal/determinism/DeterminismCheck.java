@@ -195,7 +195,7 @@ public final class DeterminismCheck {
         if (signature.isEmpty()) {
             return;
         }
-        if (HashOrders.makesTable(site)) {
+        if (HashOrderAnalysis.makesTable(site)) {
             tables.add(site);
         }
         boolean isInObjectMethod = ObjectMethodCalls.isInObjectMethod(site);
@@ -211,7 +211,7 @@ public final class DeterminismCheck {
     /** The user's tables come first, because their order is an error even where a library reveals it. */
     private void judgeTables() {
         held.fieldsWithTables().forEach(field -> tables.addAll(reached.readers(field)));
-        HashOrders orders = new HashOrders(files, reached, objectMethods);
+        HashOrderAnalysis orders = new HashOrderAnalysis(files, reached, objectMethods);
         tables.sort(Comparator.comparing(table -> !isOwn(table)));
         for (CodeSite table : tables) {
             for (CodeSite use : orders.unsafeUses(table)) {

@@ -2,8 +2,8 @@
  * A static bytecode analysis that finds nondeterministic code in a service before it can make replicas diverge.
  *
  * <p>Start reading at {@link DeterminismCheck}. {@link ReachedCode} computes which methods the service can reach.
- * {@link Hazard} lists unsafe library calls, such as reading the clock, and {@link HashOrders} finds code that depends
- * on a hash table's iteration order.
+ * {@link Hazard} lists unsafe library calls, such as reading the clock, and {@link HashOrderAnalysis} finds code that
+ * depends on a hash table's iteration order.
  *
  * <p>The analysis runs when replicas start, and {@code docs/reference/determinism.md} describes its limits. This
  * package is internal and may change in any release.

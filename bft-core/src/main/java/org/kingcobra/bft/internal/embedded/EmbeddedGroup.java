@@ -23,7 +23,7 @@ import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.ClientEffect;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.determinism.ReleaseHistory;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -88,7 +88,7 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
         DirectLinks direct = new DirectLinks(genesis);
         List<RunningReplica> replicas = direct.replicas;
         Links links = wrapper.apply(direct);
-        SharedVerdicts verdicts = new SharedVerdicts(Ed25519.fastest());
+        SharedSignatureCheck verdicts = new SharedSignatureCheck(Ed25519.fastest());
         SharedProgress progress = new SharedProgress();
         Function<Self, RunningReplica> factory = self -> new RunningReplica(
                         self, ReplicaSetup.embedded(self, mounts, options, verdicts), links, NetworkDriver.NONE)
@@ -251,7 +251,8 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
                         new PendingReads.ReadId(client.instance(), read.number()),
                         read.minimum(),
                         read.query(),
-                        answer -> replica.replies().notice(client, new Notice.ReadReply(read.number(), answer)))));
+                        answer ->
+                                replica.replies().notice(client, new ReplicaNotice.ReadReply(read.number(), answer)))));
     }
 
     @Override

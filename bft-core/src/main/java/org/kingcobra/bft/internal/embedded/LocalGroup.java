@@ -32,6 +32,7 @@ import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
+import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.EventBudget;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.GroupClient;
@@ -39,7 +40,6 @@ import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.runtime.ReplicaClocks;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle;
-import org.kingcobra.bft.internal.runtime.Workers;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -63,7 +63,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     private final MemoryBudget budget;
     private final AtomicBoolean isReporting = new AtomicBoolean();
     private final ReplicaClocks clocks;
-    private final Stops stops;
+    private final StoppedReplicas stops;
     private final Object settingLock = new Object();
     private final AtomicLong instancesOpened = new AtomicLong();
 
@@ -87,7 +87,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     protected LocalGroup(
             Genesis genesis, Supplier<ConfigurationChain> configurations, List<R> replicas, GroupOptions options) {
         super(
-                new Workers(),
+                new ClientWorkers(),
                 HeapShares.ofThisMachine(replicas.size()),
                 Math.min(Limits.ENVELOPE_BYTES_MAX, options.settings().envelopeBytesMax()));
         this.genesis = genesis;
@@ -95,7 +95,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         this.replicas = replicas;
         this.clientOptions = options.client();
         this.budget = new MemoryBudget(heap.operations());
-        this.stops = new Stops(() -> configurations.get().newest(), workers.listeners());
+        this.stops = new StoppedReplicas(() -> configurations.get().newest(), workers.listeners());
         this.firstNumber = Limits.operationAfterRestart(executed(replicas));
         this.clocks = new ReplicaClocks(replicas, options);
     }

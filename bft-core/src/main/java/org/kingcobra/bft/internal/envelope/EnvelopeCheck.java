@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.envelope.Envelope.EnvelopeReader;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
@@ -133,15 +133,15 @@ public final class EnvelopeCheck implements EnvelopeReader {
             return Decoded.invalid("expected at most " + bytesMax + " bytes, got " + bytes.size());
         }
         try {
-            CodedInputStream input =
-                    Wire.bounded(SignedEnvelope.getDefaultInstance(), bytes).newCodedInput();
+            CodedInputStream input = BoundedProtoParser.bounded(SignedEnvelope.getDefaultInstance(), bytes)
+                    .newCodedInput();
             input.enableAliasing(true); // The bytes are immutable, so they need no copy.
             SignedEnvelope signed = SignedEnvelope.parseFrom(input);
             if (!isOnlyEncoding(signed, bytes)) {
                 return Decoded.invalid("expected the only encoding of a SignedEnvelope");
             }
-            EnvelopeBody body =
-                    EnvelopeBody.parseFrom(Wire.bounded(EnvelopeBody.getDefaultInstance(), signed.getBody()));
+            EnvelopeBody body = EnvelopeBody.parseFrom(
+                    BoundedProtoParser.bounded(EnvelopeBody.getDefaultInstance(), signed.getBody()));
             String reason = reasonAgainst(body);
             return reason.isEmpty()
                     ? Decoded.valid(new Form(signed, envelope(bytes, digest, body)))

@@ -24,10 +24,10 @@ import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.internal.governance.PartyKeys;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
+import org.kingcobra.bft.internal.session.ClientSession;
 import org.kingcobra.bft.internal.session.ClientTable;
-import org.kingcobra.bft.internal.session.ClientWindow;
 import org.kingcobra.bft.internal.session.EnvelopeExecution;
-import org.kingcobra.bft.internal.session.WindowCodec;
+import org.kingcobra.bft.internal.session.SessionCodec;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.internal.wire.RecallProto;
@@ -43,8 +43,8 @@ final class BatchExecution {
     private final BatchExecutor.OperationListener listener;
     private final long sequence;
     private final Digest.Hasher executed;
-    private final List<Execution.Answer> answers = new ArrayList<>();
-    private final List<Execution.Answer> events = new ArrayList<>();
+    private final List<BatchOutcome.Answer> answers = new ArrayList<>();
+    private final List<BatchOutcome.Answer> events = new ArrayList<>();
     private final List<EnvelopeWork> workDone = new ArrayList<>();
     private final WorkShares shares;
     private int commandIndex;
@@ -77,8 +77,8 @@ final class BatchExecution {
 
     /** Returns whether only the signer's party can have caused these ordered bytes. */
     private boolean execute(Envelope envelope) {
-        ClientTable windows = env.state().clients;
-        if (windows.hasExpiredWithoutWindow(envelope)) {
+        ClientTable sessions = env.state().clients;
+        if (sessions.hasExpiredWithoutSession(envelope)) {
             // A replayed envelope must not evict a running instance from the client table.
             answer(
                     envelope,
@@ -90,15 +90,15 @@ final class BatchExecution {
             return false;
         }
         String party = env.state().parties.partyOf(envelope.client()).orElse("");
-        ClientWindow window = windows.open(envelope.sender(), party);
-        window.raiseFloor(envelope.floor());
-        boolean isSignersCost = execute(envelope, party, window);
-        windows.close(window);
+        ClientSession session = sessions.open(envelope.sender(), party);
+        session.raiseFloor(envelope.floor());
+        boolean isSignersCost = execute(envelope, party, session);
+        sessions.close(session);
         return isSignersCost;
     }
 
     private ByteString recalled(ClientInstance sender, long first, int count) {
-        return WindowCodec.answer(
+        return SessionCodec.answer(
                 sender,
                 env.state().parties.partyOf(sender.client()).orElse(""),
                 first,
@@ -110,16 +110,16 @@ final class BatchExecution {
         ByteString leaf = recalled(sender, recall.getFirstOperation(), recall.getOperations());
         shares.of(env.state().parties.turnOf(sender.client())).answered(recall.getOperations(), leaf.size());
         answerBytes += leaf.size();
-        events.add(new Execution.Answer(Optional.of(sender), Optional.empty(), leaf));
+        events.add(new BatchOutcome.Answer(Optional.of(sender), Optional.empty(), leaf));
     }
 
     private void answer(Envelope envelope, ByteString leaf, ByteString request) {
         answerBytes += leaf.size();
-        answers.add(new Execution.Answer(
+        answers.add(new BatchOutcome.Answer(
                 Optional.of(envelope.sender()), Optional.empty(), leaf, request, request.isEmpty() ? 0 : now()));
     }
 
-    private boolean execute(Envelope envelope, String party, ClientWindow window) {
+    private boolean execute(Envelope envelope, String party, ClientSession session) {
         ClientId account = env.state().parties.turnOf(envelope.client());
         WorkShares.Share share = shares.of(account);
         boolean isReplica = env.state().configurations.at(sequence).replicaIdOf(envelope.client()) >= 0;
@@ -139,7 +139,7 @@ final class BatchExecution {
         };
         EnvelopeExecution execution = new EnvelopeExecution(
                 envelope,
-                window,
+                session,
                 index -> isReplica
                                 && CoreCommands.isUnmetered(
                                         envelope.operations().get(index))
@@ -149,7 +149,7 @@ final class BatchExecution {
         long timeBefore = now();
         List<Reply> replies =
                 execution.replies(resultBytes -> hasCapacityAfter(resultBytes) && (isReplica || share.left(0) >= 0));
-        ByteString leaf = WindowCodec.answer(envelope, party, replies);
+        ByteString leaf = SessionCodec.answer(envelope, party, replies);
         share.answered(execution.repeats(), leaf.size());
         boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
                 && replies.get(replies.size() - 1).is(CoreStatus.AHEAD);
@@ -309,7 +309,7 @@ final class BatchExecution {
         for (int position = 0; position < env.services().count(); position++) {
             calls.add(notifyOfTime(position, reading, Service::onClockReading));
         }
-        new DueWork(env, sequence, listener, (position, timeMicros) -> {
+        new DueWorkRunner(env, sequence, listener, (position, timeMicros) -> {
                     Transition call = notifyOfTime(position, at(timeMicros, reading), Service::onTime);
                     calls.add(call);
                     return call.reply().isDone();
@@ -385,17 +385,17 @@ final class BatchExecution {
         }
         ByteString leaf = Leaf.newBuilder().setEvent(event).build().toByteString();
         answerBytes += leaf.size();
-        events.add(new Execution.Answer(Optional.empty(), Optional.of(publication.topic()), leaf));
+        events.add(new BatchOutcome.Answer(Optional.empty(), Optional.of(publication.topic()), leaf));
         listener.published(publication.topic(), publication.payload());
     }
 
-    Execution end() {
+    BatchOutcome end() {
         env.state().events.forgetIfTooMany();
         env.journal().commit();
         answers.addAll(events);
-        MerkleTree tree = Execution.tree(env.state().configurations.chain().groupId(), sequence, answers);
+        MerkleTree tree = BatchOutcome.tree(env.state().configurations.chain().groupId(), sequence, answers);
         Digest chainHead = executed.add(tree.root()).add(tree.leafCount()).digest();
-        return new Execution(
+        return new BatchOutcome(
                 sequence,
                 chainHead,
                 List.copyOf(answers),

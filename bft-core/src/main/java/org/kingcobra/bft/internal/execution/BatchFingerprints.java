@@ -24,7 +24,7 @@ final class BatchFingerprints {
     }
 
     /** To be called after each batch. */
-    void add(Execution batch) {
+    void add(BatchOutcome batch) {
         if (ring.size() == 0) {
             ring.add(batch.sequence());
         }

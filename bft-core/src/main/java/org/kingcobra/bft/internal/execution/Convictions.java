@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.governance.Configurations;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.AccusationProto;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -130,7 +130,7 @@ final class Convictions {
     private Decoded<Charge> judgeReply(ByteString bytes, long executed, SignatureCheck signatures) {
         SignedReply reply;
         try {
-            reply = Wire.parse(SignedReply.getDefaultInstance(), bytes);
+            reply = BoundedProtoParser.parse(SignedReply.getDefaultInstance(), bytes);
         } catch (InvalidProtocolBufferException e) {
             return Decoded.invalid(CoreReason.INVALID_SIGNED_REPLY.with());
         }

@@ -16,12 +16,12 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.governance.Approvals;
-import org.kingcobra.bft.internal.governance.Attendance;
 import org.kingcobra.bft.internal.governance.Configurations;
 import org.kingcobra.bft.internal.governance.Erasure;
 import org.kingcobra.bft.internal.governance.Memberships;
 import org.kingcobra.bft.internal.governance.PartyKeys;
 import org.kingcobra.bft.internal.governance.PermittedClients;
+import org.kingcobra.bft.internal.governance.ReplicaAvailability;
 import org.kingcobra.bft.internal.governance.ReplicaStarts;
 import org.kingcobra.bft.internal.governance.Sanctions;
 import org.kingcobra.bft.internal.governance.ServiceVersions;
@@ -62,7 +62,7 @@ final class CoreState {
             .add(ReplicaStarts.COLLECTION)
             .addAll(Convictions.COLLECTIONS)
             .addAll(Sanctions.COLLECTIONS)
-            .addAll(Attendance.COLLECTIONS)
+            .addAll(ReplicaAvailability.COLLECTIONS)
             .addAll(StorageLimit.COLLECTIONS)
             .add(SettingVotes.COLLECTION)
             .build();
@@ -78,14 +78,14 @@ final class CoreState {
     final Configurations configurations;
     final PartyKeys parties;
     final PermittedClients permitted;
-    final Sweeps sweeps;
+    final FormerPartyCleanup sweeps;
     final Erasure erasure;
     final Approvals approvals;
     final ServiceVersions versions;
     final ReplicaStarts starts;
     final Convictions convictions;
     final Sanctions sanctions;
-    final Attendance attendance;
+    final ReplicaAvailability attendance;
     final StorageLimit storageLimit;
     final SettingVotes settingVotes;
 
@@ -105,13 +105,13 @@ final class CoreState {
         configurations = new Configurations(genesis, governed, memberships, rules);
         parties = new PartyKeys(governed, configurations, rules);
         permitted = new PermittedClients(governed, configurations, parties);
-        sweeps = new Sweeps(governed, parties);
+        sweeps = new FormerPartyCleanup(governed, parties);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
         starts = new ReplicaStarts(space);
         erasure = new Erasure(space, clients, rules);
         convictions = new Convictions(space, configurations);
-        attendance = new Attendance(space);
+        attendance = new ReplicaAvailability(space);
         sanctions = new Sanctions(space, configurations, attendance);
         storageLimit = new StorageLimit(
                 space,
@@ -151,7 +151,7 @@ final class CoreState {
      * After a batch: services switch their versions, if the batch has made that possible. If other voters are to be skipped
      * as leaders, and no change is pending, a new membership is ordered (rule 21).
      */
-    void endBatch(Execution batch) {
+    void endBatch(BatchOutcome batch) {
         long sequence = batch.sequence();
         space.work().start(Long.MAX_VALUE);
         convictions.batches.add(batch);

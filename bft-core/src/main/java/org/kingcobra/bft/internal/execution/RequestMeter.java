@@ -25,7 +25,7 @@ public final class RequestMeter {
     /** It has one recorder for each listener. */
     private record Series(RequestKind kind, String service, List<RequestRecorder> recorders) {}
 
-    private final ThreadTime time;
+    private final PartyTimeMeter time;
     private final List<MetricsListener> listeners;
     private final Map<String, List<Series>> byRequest = new LinkedHashMap<>();
     private boolean isReplaying;
@@ -37,12 +37,12 @@ public final class RequestMeter {
     private @Nullable Reply forwarded;
 
     /** @param listeners a list that only grows. While it is empty, nothing is measured */
-    public RequestMeter(ThreadTime time, List<MetricsListener> listeners) {
+    public RequestMeter(PartyTimeMeter time, List<MetricsListener> listeners) {
         this.time = time;
         this.listeners = listeners;
     }
 
-    ThreadTime time() {
+    PartyTimeMeter time() {
         return time;
     }
 
@@ -52,7 +52,7 @@ public final class RequestMeter {
         isOpen = false;
     }
 
-    /** A request begins. The caller has started the {@link ThreadTime} for it, or for its envelope. */
+    /** A request begins. The caller has started the {@link PartyTimeMeter} for it, or for its envelope. */
     public void begin(RequestKind newKind) {
         isOpen = !listeners.isEmpty() && (!isReplaying || newKind == RequestKind.QUERY);
         if (isOpen) {

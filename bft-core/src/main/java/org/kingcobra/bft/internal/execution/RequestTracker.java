@@ -77,7 +77,7 @@ final class RequestTracker {
         observer.left();
     }
 
-    /** See {@link Execution#checksums}. */
+    /** See {@link BatchOutcome#checksums}. */
     ImmutableMap<String, Long> checksums() {
         return ImmutableMap.copyOf(checksums);
     }

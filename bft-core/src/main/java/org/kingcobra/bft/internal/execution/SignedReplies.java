@@ -9,7 +9,7 @@ import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.receipt.BatchEntry;
 import org.kingcobra.bft.internal.receipt.CoseReceipt;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -36,12 +36,12 @@ public final class SignedReplies {
     public record Verified(int replica, long sequence, Digest chainHead, ByteString leaf) {}
 
     /** A replica's statement about one batch, not yet signed. */
-    public static ByteString attestation(Genesis genesis, int replica, Execution execution) {
+    public static ByteString attestation(Genesis genesis, int replica, BatchOutcome execution) {
         return attestation(genesis, genesis.groupId(), replica, execution);
     }
 
     /** The same statement for any history of the group. */
-    public static ByteString attestation(Genesis genesis, Digest historyId, int replica, Execution execution) {
+    public static ByteString attestation(Genesis genesis, Digest historyId, int replica, BatchOutcome execution) {
         return Attestation.newBuilder()
                 .setHistory(encode(genesis.groupId(), historyId))
                 .setGroup(genesis.groupId().bytes())
@@ -64,7 +64,7 @@ public final class SignedReplies {
     }
 
     /** One answer of a batch with its path to the signed root. */
-    public static SignedReply reply(Execution execution, int leaf, ByteString attestation, ByteString signature) {
+    public static SignedReply reply(BatchOutcome execution, int leaf, ByteString attestation, ByteString signature) {
         SignedReply.Builder reply = SignedReply.newBuilder()
                 .setAttestation(attestation)
                 .setSignature(signature)
@@ -185,7 +185,8 @@ public final class SignedReplies {
 
     private static boolean isReplyOrEvent(ByteString leaf) {
         try {
-            return Leaf.parseFrom(Wire.bounded(Leaf.getDefaultInstance(), leaf)).getContentCase()
+            return Leaf.parseFrom(BoundedProtoParser.bounded(Leaf.getDefaultInstance(), leaf))
+                            .getContentCase()
                     != Leaf.ContentCase.CONTENT_NOT_SET;
         } catch (InvalidProtocolBufferException e) {
             return false;
@@ -219,6 +220,6 @@ public final class SignedReplies {
 
     /** The signature covers the fields and not their encoding, so this refuses unknown and repeated fields. */
     public static Attestation attestationOf(SignedReply reply) throws InvalidProtocolBufferException {
-        return Wire.parse(Attestation.getDefaultInstance(), reply.getAttestation());
+        return BoundedProtoParser.parse(Attestation.getDefaultInstance(), reply.getAttestation());
     }
 }

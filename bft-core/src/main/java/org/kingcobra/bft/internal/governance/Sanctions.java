@@ -38,7 +38,7 @@ public final class Sanctions {
     public static final int STANDBY_LAG_BATCHES_MAX = 1_024;
 
     private final Configurations configurations;
-    private final Attendance attendance;
+    private final ReplicaAvailability attendance;
 
     /** The active list: public keys, one after the other, in the order of their convictions. */
     private final ReplicatedCell<ByteString> active;
@@ -49,7 +49,7 @@ public final class Sanctions {
     /** The configuration in which the authority last resumed replacements. */
     private final ReplicatedCell<Long> resumedIn;
 
-    public Sanctions(StateSpace space, Configurations configurations, Attendance attendance) {
+    public Sanctions(StateSpace space, Configurations configurations, ReplicaAvailability attendance) {
         this.attendance = attendance;
         this.configurations = configurations;
         this.active = space.cell("sanctioned", Codec.BYTES, ByteString.EMPTY);

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.history;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
@@ -26,7 +26,7 @@ record BatchRange(ChainPoint start, List<Step> steps, Optional<HistoryCheckpoint
      * @param root of its answers and events
      */
     record Step(Batch batch, Digest root, int leafCount, Optional<Certificate> decision, ChainPoint after) {
-        static Step of(Batch batch, Execution execution, Optional<Certificate> decision) {
+        static Step of(Batch batch, BatchOutcome execution, Optional<Certificate> decision) {
             return new Step(
                     batch,
                     execution.tree().root(),

@@ -17,7 +17,7 @@ import java.util.zip.InflaterInputStream;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.MessageCodec;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.HistoryBatchProto;
@@ -98,7 +98,7 @@ final class BatchRangeCodec {
                     EnvelopeBody.parseFrom(SignedEnvelope.parseFrom(envelope).getBody());
             return body.getOperationsCount() == 1
                     && body.getOperations(0).getService() == CoreCommands.TAG
-                    && Wire.parse(
+                    && BoundedProtoParser.parse(
                                     CoreCommandProto.getDefaultInstance(),
                                     body.getOperations(0).getPayload())
                             .hasClockReading();
@@ -169,7 +169,7 @@ final class BatchRangeCodec {
         checkArgument(length >= 0 && length <= rest.remaining(), "expected a whole entry");
         ByteString body = ByteString.copyFrom(rest, length);
         checkArgument(checksum(body) == checksum, "expected another checksum");
-        return Wire.parse(HistoryEntryProto.getDefaultInstance(), body);
+        return BoundedProtoParser.parse(HistoryEntryProto.getDefaultInstance(), body);
     }
 
     private void addEntry(HistoryEntryProto entry) throws IOException {
@@ -182,7 +182,7 @@ final class BatchRangeCodec {
                     ByteString plain = UnsafeByteOperations.unsafeWrap(in.readNBytes(BYTES_MAX - inflatedBytes));
                     checkArgument(!plain.isEmpty() && in.read() < 0, "expected batches within the limit");
                     inflatedBytes += plain.size();
-                    Wire.parse(HistoryBatchesProto.getDefaultInstance(), plain)
+                    BoundedProtoParser.parse(HistoryBatchesProto.getDefaultInstance(), plain)
                             .getBatchesList()
                             .forEach(this::addBatch);
                 }

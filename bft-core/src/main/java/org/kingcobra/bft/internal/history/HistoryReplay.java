@@ -29,11 +29,11 @@ import org.kingcobra.bft.internal.backup.Successor;
 import org.kingcobra.bft.internal.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.BatchRangeIndex.Piece;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.wire.HeadProto;
@@ -61,7 +61,7 @@ public final class HistoryReplay {
     /** Follows a replay. One thread at a time calls it. */
     public interface Listener {
         /** A batch has given the recorded answers. */
-        default void executed(Execution batch, List<Call> calls, long agreedTimeMicros) {}
+        default void executed(BatchOutcome batch, List<Call> calls, long agreedTimeMicros) {}
 
         default void progress(String unit, long done, long total) {}
     }
@@ -138,13 +138,13 @@ public final class HistoryReplay {
         BatchExecutor state = old.executor();
         CertifiedHistory later = CertifiedHistory.prove(folders, group, state.sequence() + 1, TO_THE_END, nobody);
         later.shortfall().ifPresent(reason -> warnings.accept("The history may be longer: " + reason + "."));
-        Optional<Recovered.Snapshot> snapshot = old.contents().snapshot();
+        Optional<RecoveryResult.Snapshot> snapshot = old.contents().snapshot();
         List<Message.Decided> decisions = new ArrayList<>(old.contents().decisions());
         List<HeadProto> heads = new ArrayList<>(old.contents().heads());
         if (later.signedAnswersUntil() > state.sequence()) {
             Certificate signed = later.newest().checkpoint().orElseThrow().certificate();
             run(later.between(state.sequence() + 1, signed.sequence()), Optional.of(state), List.of(), nobody);
-            snapshot = Optional.of(new Recovered.Snapshot(signed, state.snapshot()));
+            snapshot = Optional.of(new RecoveryResult.Snapshot(signed, state.snapshot()));
             decisions.clear();
             if (!StoredGroup.digestOf(snapshot.get().state()).equals(signed.digest())) {
                 throw new DiffersException("the given services do not reach the signed state" + USE_THE_RELEASE);
@@ -264,7 +264,7 @@ public final class HistoryReplay {
             throws HistoryException {
         long sequence = step.after().sequence();
         List<Call> calls = new ArrayList<>();
-        Execution execution = executor.apply(
+        BatchOutcome execution = executor.apply(
                 new DecidedBatch(
                         sequence, step.batch().envelopes(), step.batch().digests()),
                 (id, request, reply) -> calls.add(

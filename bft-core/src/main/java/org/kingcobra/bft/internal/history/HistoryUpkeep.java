@@ -89,7 +89,7 @@ public final class HistoryUpkeep implements AutoCloseable {
     private final FolderLock lock;
     private final HistoryWriter writer;
     private final BatchRangeIndex<Path> index = new BatchRangeIndex<>(HistoryFolder::read);
-    private final HoleFilling filling;
+    private final HistoryGapRepair filling;
     private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
     private final Ticker ticker;
     private volatile boolean isStopping;
@@ -117,7 +117,7 @@ public final class HistoryUpkeep implements AutoCloseable {
             throws IOException {
         this.ticker = ticker;
         this.host = host;
-        filling = new HoleFilling(
+        filling = new HistoryGapRepair(
                 () -> Membership.first(host.configurations(), Ed25519.fastest()).inHistory(historyId));
         folder = HistoryFolder.in(parent, group.genesis().groupId(), historyId);
         groupStart = ChainPoint.startOf(group).sequence();
@@ -148,7 +148,7 @@ public final class HistoryUpkeep implements AutoCloseable {
             }
             probeDisk();
             compactUpTo(progress.checkpoint());
-            hasMore = hole.isPresent() && HoleFilling.hasSpace(folder.usage()) && fetch(hole.get());
+            hasMore = hole.isPresent() && HistoryGapRepair.hasSpace(folder.usage()) && fetch(hole.get());
         }
     }
 
@@ -233,7 +233,7 @@ public final class HistoryUpkeep implements AutoCloseable {
         }
         expiredUpTo = 0;
         host.lacks(hole.map(found -> found.end().sequence() - found.after()).orElse(0L));
-        if (hole.isPresent() && !HoleFilling.hasSpace(folder.usage())) {
+        if (hole.isPresent() && !HistoryGapRepair.hasSpace(folder.usage())) {
             warn("lacks " + hole.get()
                     + " in its history, and has no space to fetch them. Enlarge the disk, or set --history-max-size");
         } else if (hole.isPresent()) {
@@ -294,7 +294,7 @@ public final class HistoryUpkeep implements AutoCloseable {
         }
         try {
             ByteString response =
-                    host.ask(peer.get(), HoleFilling.request(hole)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                    host.ask(peer.get(), HistoryGapRepair.request(hole)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             Optional<BatchRange> proven = filling.onResponse(peer.get(), hole, response, nowMicros());
             if (proven.isPresent()) {
                 Path file = folder.newFile(proven.get().start());
@@ -345,7 +345,7 @@ public final class HistoryUpkeep implements AutoCloseable {
             return ByteString.EMPTY;
         }
         if (end.sequence() <= Math.max(retention.firstBatch() - 1, expiredUpTo)) {
-            return HoleFilling.deletedUpTo(end);
+            return HistoryGapRepair.deletedUpTo(end);
         }
         return Stream.concat(index.holding(end.sequence()).stream(), writer.openFile().stream())
                 .map(BatchRangeIndex.Piece::file)

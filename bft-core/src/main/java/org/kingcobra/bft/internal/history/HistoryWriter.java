@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
@@ -98,7 +98,7 @@ public final class HistoryWriter {
     }
 
     /** Queues an executed batch. */
-    public void append(Message.Decided decided, Digest previousHead, Execution execution) {
+    public void append(Message.Decided decided, Digest previousHead, BatchOutcome execution) {
         append(
                 new ChainPoint(execution.sequence() - 1, previousHead),
                 BatchRange.Step.of(decided.batch(), execution, Optional.of(decided.certificate())));

@@ -2,8 +2,8 @@ package org.kingcobra.bft.internal.log;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.log.Recovered.Damage;
-import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
+import org.kingcobra.bft.internal.log.RecoveryResult.Damage;
+import org.kingcobra.bft.internal.log.RecoveryResult.LoggedIncarnation;
 
 /**
  * Distinguishes a replica's first start from a restart after the loss of its files.
@@ -70,7 +70,7 @@ public final class FirstBoot {
     }
 
     /** How the replica would start if the disk has space. It changes no file. */
-    public static Start decide(Storage storage, Recovered recovered, Durability durability) {
+    public static Start decide(Storage storage, RecoveryResult recovered, Durability durability) {
         boolean hasToken = storage.files().contains(TOKEN);
         boolean hasRecords = !recovered.records().isEmpty();
         if (hasToken && !hasRecords && recovered.damage() != Damage.DAMAGED) {

@@ -68,7 +68,7 @@ public final class LogSalvage {
     }
 
     /** One snapshot, if all its pages are intact. */
-    public Optional<Recovered.Snapshot> snapshot(ByteString owner, long sequence) {
+    public Optional<RecoveryResult.Snapshot> snapshot(ByteString owner, long sequence) {
         return new SnapshotFiles(storage, owner)
                 .readUntrusted(sequence)
                 .filter(found -> found.lostPages().isEmpty());

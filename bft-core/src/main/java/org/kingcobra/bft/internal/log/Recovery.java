@@ -14,9 +14,9 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.log.Frame.Chain;
 import org.kingcobra.bft.internal.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.log.LogFiles.SyncMarks;
-import org.kingcobra.bft.internal.log.Recovered.Cut;
-import org.kingcobra.bft.internal.log.Recovered.Damage;
 import org.kingcobra.bft.internal.log.Recovery.ReadSegment.LocatedFrame;
+import org.kingcobra.bft.internal.log.RecoveryResult.Cut;
+import org.kingcobra.bft.internal.log.RecoveryResult.Damage;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Retention.RecordTopic;
 import org.kingcobra.bft.internal.log.SegmentWriter.LogEnd;
@@ -89,11 +89,11 @@ final class Recovery {
     }
 
     /** The recovered contents, and the point at which the log continues. */
-    record Result(Recovered recovered, LogEnd end, SnapshotFiles snapshots, RetainedSegments retained) {}
+    record Result(RecoveryResult recovered, LogEnd end, SnapshotFiles snapshots, RetainedSegments retained) {}
 
     Result read() {
         if (readable.isEmpty()) {
-            Optional<Recovered.Snapshot> snapshot = snapshots.readBest(Cut.NONE, sequence -> true);
+            Optional<RecoveryResult.Snapshot> snapshot = snapshots.readBest(Cut.NONE, sequence -> true);
             boolean wasSynced = marked > 0 || snapshot.isPresent() || loss.isPresent();
             return nothing(
                     wasSynced ? Damage.DAMAGED : Damage.EMPTY,
@@ -102,13 +102,13 @@ final class Recovery {
         }
         Optional<Long> begin = latest().map(segment -> segment.header().begin());
         begin.ifPresentOrElse(this::readFrom, () -> lose("the first segment of its log is missing or damaged"));
-        Optional<Recovered.Snapshot> snapshot = snapshots.readBest(
+        Optional<RecoveryResult.Snapshot> snapshot = snapshots.readBest(
                 last.map(end -> end.header().cut()).orElse(Cut.NONE),
                 sequence -> loss.isPresent() || decided.contains(sequence));
         return loss.isPresent() ? nothing(Damage.DAMAGED, loss.get(), snapshot) : intact(begin.orElseThrow(), snapshot);
     }
 
-    private Result intact(long begin, Optional<Recovered.Snapshot> snapshot) {
+    private Result intact(long begin, Optional<RecoveryResult.Snapshot> snapshot) {
         Damage damage = isTorn ? Damage.TORN_TAIL : Damage.NOTHING;
         String reason = isTorn ? "its log has an incomplete frame after frame " + chain.position() : "";
         SegmentHeader header = last.orElseThrow().header();
@@ -124,17 +124,20 @@ final class Recovery {
                 segments,
                 newest);
         return new Result(
-                new Recovered(damage, reason, Optional.of(header.incarnation()), header.cut(), records, snapshot),
+                new RecoveryResult(damage, reason, Optional.of(header.incarnation()), header.cut(), records, snapshot),
                 end,
                 snapshots,
                 retained);
     }
 
-    private Result nothing(Damage damage, String reason, Optional<Recovered.Snapshot> snapshot) {
+    private Result nothing(Damage damage, String reason, Optional<RecoveryResult.Snapshot> snapshot) {
         long lastPosition = Math.max(marked, chain.position());
         LogEnd end = LogEnd.none(files.isEmpty() ? -1 : files.last(), lastPosition, settings.salt(), starts());
         return new Result(
-                new Recovered(damage, reason, Optional.empty(), Cut.NONE, records, snapshot), end, snapshots, retained);
+                new RecoveryResult(damage, reason, Optional.empty(), Cut.NONE, records, snapshot),
+                end,
+                snapshots,
+                retained);
     }
 
     /**

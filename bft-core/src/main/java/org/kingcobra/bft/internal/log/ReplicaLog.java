@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.LogFiles.SyncMarks;
-import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
+import org.kingcobra.bft.internal.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.FormatVersion;
@@ -78,7 +78,7 @@ public final class ReplicaLog {
     private record Deletion(long afterWrites, Runnable removal) {}
 
     /** An opened log, and its recovered contents. */
-    public record Opened(ReplicaLog log, Recovered recovered) {}
+    public record Opened(ReplicaLog log, RecoveryResult recovered) {}
 
     private ReplicaLog(Storage storage, LogSettings settings, Recovery.Result found) {
         this.storage = storage;
@@ -104,8 +104,8 @@ public final class ReplicaLog {
     }
 
     /** Deletes the torn snapshots of a crash, which would take the space of later ones. */
-    private void deleteUnreadableSnapshots(Optional<Recovered.Snapshot> newestIntact) {
-        long newest = newestIntact.map(Recovered.Snapshot::sequence).orElse(-1L);
+    private void deleteUnreadableSnapshots(Optional<RecoveryResult.Snapshot> newestIntact) {
+        long newest = newestIntact.map(RecoveryResult.Snapshot::sequence).orElse(-1L);
         snapshots.sequences().tailSet(newest, false).forEach(sequence -> storage.delete(SnapshotFiles.name(sequence)));
         snapshots.collect(pagesInUse).forEach(storage::delete);
     }
@@ -114,15 +114,15 @@ public final class ReplicaLog {
      * Repeats deletions that a crash has prevented. A full disk may have no space for the checkpoint that would do
      * them.
      */
-    private void deleteAllSnapshotsButTwo(Recovered.Snapshot newest) {
+    private void deleteAllSnapshotsButTwo(RecoveryResult.Snapshot newest) {
         NavigableSet<Long> older = snapshots.sequences().headSet(newest.sequence(), false);
         older.pollLast();
         older.forEach(this::drop);
     }
 
     /**
-     * Reads a replica's files. A {@link Recovered#damage() complete} log continues. Any other takes no record until
-     * {@link #beginIncarnation an incarnation begins}.
+     * Reads a replica's files. A {@link RecoveryResult#damage() complete} log continues. Any other takes no record
+     * until {@link #beginIncarnation an incarnation begins}.
      */
     public static Opened open(Storage storage, LogSettings settings) {
         return read(storage, settings).open();
@@ -145,14 +145,16 @@ public final class ReplicaLog {
             this.found = new Recovery(storage, settings).read();
         }
 
-        public Recovered recovered() {
+        public RecoveryResult recovered() {
             return found.recovered();
         }
 
         /** The files of snapshots that are newer than the newest intact one. */
         public List<String> damagedSnapshots() {
-            long intact =
-                    recovered().snapshot().map(Recovered.Snapshot::sequence).orElse(-1L);
+            long intact = recovered()
+                    .snapshot()
+                    .map(RecoveryResult.Snapshot::sequence)
+                    .orElse(-1L);
             return found.snapshots().sequences().tailSet(intact, false).stream()
                     .map(SnapshotFiles::name)
                     .toList();
@@ -164,7 +166,7 @@ public final class ReplicaLog {
     }
 
     /** The contents of a log. Unlike {@link #open}, this changes no file. */
-    public static Recovered inspect(Storage storage, ByteString owner) {
+    public static RecoveryResult inspect(Storage storage, ByteString owner) {
         return read(storage, new LogSettings(owner, ~Frame.OPENING, LogSettings.SEGMENT_BYTES))
                 .recovered();
     }
@@ -174,7 +176,7 @@ public final class ReplicaLog {
      * so a replica that loses this state never continues from an empty one. The caller must sync the storage
      * afterwards.
      */
-    public static Storage.Outcome seed(Storage storage, LogSettings settings, Recovered.Snapshot state) {
+    public static Storage.Outcome seed(Storage storage, LogSettings settings, RecoveryResult.Snapshot state) {
         ReplicaLog log = open(storage, settings).log();
         Storage.Outcome outcome = log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE);
         outcome = outcome == Storage.Outcome.WRITTEN ? log.checkpoint(state) : outcome;
@@ -307,7 +309,7 @@ public final class ReplicaLog {
      * Writes the state of a stable checkpoint. The log keeps two snapshots and the records from the older one on, and
      * deletes the rest later.
      */
-    public Storage.Outcome checkpoint(Recovered.Snapshot snapshot) {
+    public Storage.Outcome checkpoint(RecoveryResult.Snapshot snapshot) {
 
         snapshot.lostPages().stream().findFirst().ifPresent(lost -> {
             throw new TileException(lost + " of a fetched state is damaged already: check the disk", null);
@@ -320,7 +322,7 @@ public final class ReplicaLog {
      * As {@link #checkpoint}, but writes only the first slice, so that votes never wait for a whole snapshot. The
      * previous snapshot is finished first.
      */
-    public Storage.Outcome beginCheckpoint(Recovered.Snapshot snapshot, long bytesPerSlice) {
+    public Storage.Outcome beginCheckpoint(RecoveryResult.Snapshot snapshot, long bytesPerSlice) {
         check(isAlive, "a snapshot at %s in a log without an incarnation", snapshot.sequence());
         finishCheckpoint();
         if (isKept(snapshot.sequence())) {
@@ -345,7 +347,7 @@ public final class ReplicaLog {
         if (writing.isEmpty()) {
             return Storage.Outcome.WRITTEN;
         }
-        Recovered.Snapshot snapshot = writing.get().snapshot();
+        RecoveryResult.Snapshot snapshot = writing.get().snapshot();
         Optional<Storage.Outcome> end = writing.get().write(sliceBytes);
         if (end.isEmpty()) {
             sliceWrites = ++writes;

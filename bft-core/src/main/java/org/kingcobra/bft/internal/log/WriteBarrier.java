@@ -56,7 +56,7 @@ public final class WriteBarrier {
      * Writes a transferred state. The log lacks the records that led to it, so all later effects wait for it as for a
      * record.
      */
-    public void takeOver(Recovered.Snapshot state) {
+    public void takeOver(RecoveryResult.Snapshot state) {
         unwritten.add(() -> write(state));
         writeOut();
     }
@@ -164,7 +164,7 @@ public final class WriteBarrier {
         return isWritten;
     }
 
-    private boolean write(Recovered.Snapshot state) {
+    private boolean write(RecoveryResult.Snapshot state) {
         if (durability == Durability.MEMORY) {
             return true;
         }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.AcceptedProto;
 import org.kingcobra.bft.internal.wire.DecidedProto;
 import org.kingcobra.bft.internal.wire.ExecutedProto;
@@ -21,28 +21,29 @@ public final class LogRecordCodec {
         LogRecordProto.Builder encoded = LogRecordProto.newBuilder();
         if (entry instanceof LogRecord.Wrote wrote) {
             encoded.setWrote(WroteProto.newBuilder()
-                    .setWrite(WireParts.encode(wrote.write(), wrote.batch().digest(), version))
-                    .setBatch(WireParts.encode(wrote.batch())));
+                    .setWrite(
+                            ProtoConverters.encode(wrote.write(), wrote.batch().digest(), version))
+                    .setBatch(ProtoConverters.encode(wrote.batch())));
         } else if (entry instanceof LogRecord.Accepted accepted) {
             encoded.setAccepted(AcceptedProto.newBuilder()
-                    .setAccept(
-                            WireParts.encode(accepted.accept(), accepted.lock().digest(), version))
-                    .setLock(WireParts.encode(accepted.lock())));
+                    .setAccept(ProtoConverters.encode(
+                            accepted.accept(), accepted.lock().digest(), version))
+                    .setLock(ProtoConverters.encode(accepted.lock())));
         } else if (entry instanceof LogRecord.Stopped stopped) {
-            encoded.setStopped(WireParts.encode(stopped.stop()));
+            encoded.setStopped(ProtoConverters.encode(stopped.stop()));
         } else if (entry instanceof LogRecord.Led lead) {
-            encoded.setLed(WireParts.encode(lead.regency()));
+            encoded.setLed(ProtoConverters.encode(lead.regency()));
         } else if (entry instanceof LogRecord.Entered entered) {
             entered.sync()
                     .ifPresentOrElse(
-                            sync -> encoded.setEnteredBy(WireParts.encode(sync)),
-                            () -> encoded.setEntered(WireParts.encode(entered.regency())));
+                            sync -> encoded.setEnteredBy(ProtoConverters.encode(sync)),
+                            () -> encoded.setEntered(ProtoConverters.encode(entered.regency())));
         } else if (entry instanceof LogRecord.Decided decided) {
             DecidedProto.Builder proto = DecidedProto.newBuilder()
                     .setCertificate(decided.batch()
-                            .map(batch -> WireParts.encode(decided.decision(), batch.digest(), version))
-                            .orElseGet(() -> WireParts.encode(decided.decision())));
-            decided.batch().ifPresent(batch -> proto.setBatch(WireParts.encode(batch)));
+                            .map(batch -> ProtoConverters.encode(decided.decision(), batch.digest(), version))
+                            .orElseGet(() -> ProtoConverters.encode(decided.decision())));
+            decided.batch().ifPresent(batch -> proto.setBatch(ProtoConverters.encode(batch)));
             encoded.setDecided(proto);
         } else if (entry instanceof LogRecord.Executed executed) {
             encoded.setExecuted(ExecutedProto.newBuilder()
@@ -60,7 +61,7 @@ public final class LogRecordCodec {
     /** Reads every version. */
     public static Optional<LogRecord> decode(ByteString bytes) {
         try { // A copy, because a slice would keep its whole segment in memory.
-            return Optional.of(decode(Wire.parse(
+            return Optional.of(decode(BoundedProtoParser.parse(
                     LogRecordProto.getDefaultInstance(), ByteString.copyFrom(bytes.asReadOnlyByteBuffer()))));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
@@ -71,10 +72,10 @@ public final class LogRecordCodec {
         return switch (entry.getRecordCase()) {
             case WROTE -> wrote(entry.getWrote());
             case ACCEPTED -> accepted(entry.getAccepted());
-            case STOPPED -> new LogRecord.Stopped(WireParts.vote(entry.getStopped()));
-            case LED -> new LogRecord.Led(WireParts.slot(entry.getLed()));
-            case ENTERED -> new LogRecord.Entered(WireParts.slot(entry.getEntered()));
-            case ENTERED_BY -> new LogRecord.Entered(WireParts.sync(entry.getEnteredBy()));
+            case STOPPED -> new LogRecord.Stopped(ProtoConverters.vote(entry.getStopped()));
+            case LED -> new LogRecord.Led(ProtoConverters.slot(entry.getLed()));
+            case ENTERED -> new LogRecord.Entered(ProtoConverters.slot(entry.getEntered()));
+            case ENTERED_BY -> new LogRecord.Entered(ProtoConverters.sync(entry.getEnteredBy()));
             case DECIDED -> decided(entry.getDecided());
             case EXECUTED ->
                 new LogRecord.Executed(
@@ -88,21 +89,22 @@ public final class LogRecordCodec {
     }
 
     private static LogRecord wrote(WroteProto wrote) {
-        Batch batch = WireParts.batch(wrote.getBatch());
-        return new LogRecord.Wrote(WireParts.vote(wrote.getWrite(), batch.digest(), FormatVersion.NEWEST), batch);
+        Batch batch = ProtoConverters.batch(wrote.getBatch());
+        return new LogRecord.Wrote(ProtoConverters.vote(wrote.getWrite(), batch.digest(), FormatVersion.NEWEST), batch);
     }
 
     private static LogRecord accepted(AcceptedProto accepted) {
-        Certificate lock = WireParts.certificate(accepted.getLock());
-        return new LogRecord.Accepted(WireParts.vote(accepted.getAccept(), lock.digest(), FormatVersion.NEWEST), lock);
+        Certificate lock = ProtoConverters.certificate(accepted.getLock());
+        return new LogRecord.Accepted(
+                ProtoConverters.vote(accepted.getAccept(), lock.digest(), FormatVersion.NEWEST), lock);
     }
 
     private static LogRecord decided(DecidedProto decided) {
         if (!decided.hasBatch()) {
-            return new LogRecord.Decided(WireParts.certificate(decided.getCertificate()), Optional.empty());
+            return new LogRecord.Decided(ProtoConverters.certificate(decided.getCertificate()), Optional.empty());
         }
-        Batch batch = WireParts.batch(decided.getBatch());
+        Batch batch = ProtoConverters.batch(decided.getBatch());
         return new LogRecord.Decided(
-                WireParts.certificate(decided.getCertificate(), batch.digest(), FormatVersion.NEWEST), batch);
+                ProtoConverters.certificate(decided.getCertificate(), batch.digest(), FormatVersion.NEWEST), batch);
     }
 }

@@ -130,10 +130,10 @@ public sealed interface Message {
     record Decided(Certificate certificate, Batch batch) implements Message {}
 
     /** The sender holds a body of this size, which the receiver seems to lack. */
-    record Have(Body body, int bytes) implements Message {}
+    record Have(MessageBodyId body, int bytes) implements Message {}
 
     /** The answer to one HAVE: the receiver is to send that body. */
-    record Want(Body body) implements Message {
+    record Want(MessageBodyId body) implements Message {
         @Override
         public boolean isFetch() {
             return true;

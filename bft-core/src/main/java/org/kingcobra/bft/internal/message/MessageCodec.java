@@ -9,7 +9,7 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.BodyProto;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.DecidedProto;
@@ -34,7 +34,7 @@ import org.kingcobra.bft.model.FormatVersion;
  */
 public final class MessageCodec {
     private static final int URGENT_BYTES_MAX = 32 << 10;
-    private static final List<Body.Kind> BODY_KINDS = List.of(Body.Kind.values());
+    private static final List<MessageBodyId.Kind> BODY_KINDS = List.of(MessageBodyId.Kind.values());
 
     private MessageCodec() {}
 
@@ -51,22 +51,23 @@ public final class MessageCodec {
         OrderMessage.Builder encoded = OrderMessage.newBuilder();
         if (message instanceof Message.Propose propose) {
             encoded.setPropose(ProposeProto.newBuilder()
-                    .setVote(WireParts.encode(propose.vote(), propose.batch().digest(), version))
-                    .setBatch(WireParts.encode(propose.batch())));
+                    .setVote(ProtoConverters.encode(
+                            propose.vote(), propose.batch().digest(), version))
+                    .setBatch(ProtoConverters.encode(propose.batch())));
         } else if (message instanceof Message.ProposeDigests propose) {
             encoded.setProposeDigests(ProposeDigestsProto.newBuilder()
-                    .setVote(WireParts.encode(propose.vote(), Batch.digestOf(propose.envelopes()), version))
+                    .setVote(ProtoConverters.encode(propose.vote(), Batch.digestOf(propose.envelopes()), version))
                     .addAllEnvelopes(Lists.transform(propose.envelopes(), Digest::bytes)));
         } else if (message instanceof Message.VoteMessage vote) {
-            encoded.setCast(WireParts.encode(vote.vote()));
+            encoded.setCast(ProtoConverters.encode(vote.vote()));
         } else if (message instanceof Message.Stop stop) {
-            encoded.setStop(WireParts.encode(stop.vote()));
+            encoded.setStop(ProtoConverters.encode(stop.vote()));
         } else if (message instanceof Message.StopData stopData) {
-            encoded.setStopData(WireParts.encode(stopData.data()));
+            encoded.setStopData(ProtoConverters.encode(stopData.data()));
         } else if (message instanceof Message.Sync sync) {
-            encoded.setSync(WireParts.encode(sync));
+            encoded.setSync(ProtoConverters.encode(sync));
         } else if (message instanceof Message.Checkpoint checkpoint) {
-            encoded.setCheckpoint(WireParts.encode(checkpoint.vote()));
+            encoded.setCheckpoint(ProtoConverters.encode(checkpoint.vote()));
         } else if (message instanceof Message.Ping ping) {
             encoded.setPing(ping.executed());
         } else if (message instanceof Message.Pong) {
@@ -95,11 +96,11 @@ public final class MessageCodec {
         } else if (message instanceof Message.FoundBatch found) {
             encoded.setFoundBatch(FoundBatchProto.newBuilder()
                     .setSequence(found.sequence())
-                    .setBatch(WireParts.encode(found.batch())));
+                    .setBatch(ProtoConverters.encode(found.batch())));
         } else if (message instanceof Message.Decided decided) {
             encoded.setDecided(decidedProto(decided, version));
         } else if (message instanceof Message.StableCheckpoint stable) {
-            encoded.setStableCheckpoint(WireParts.encode(stable.certificate()));
+            encoded.setStableCheckpoint(ProtoConverters.encode(stable.certificate()));
         } else {
             throw new IllegalArgumentException("unknown message: " + message);
         }
@@ -117,7 +118,7 @@ public final class MessageCodec {
         };
     }
 
-    private static BodyProto.Builder bodyProto(Body body) {
+    private static BodyProto.Builder bodyProto(MessageBodyId body) {
         return BodyProto.newBuilder()
                 .setKind(BODY_KINDS.indexOf(body.kind()))
                 .setFirst(body.first())
@@ -125,9 +126,10 @@ public final class MessageCodec {
                 .setDigest(body.digest().bytes());
     }
 
-    private static Body body(BodyProto body) {
+    private static MessageBodyId body(BodyProto body) {
         checkArgument(body.getKind() >= 0 && body.getKind() < BODY_KINDS.size(), "expected a known kind of body");
-        return new Body(BODY_KINDS.get(body.getKind()), body.getFirst(), body.getLast(), new Digest(body.getDigest()));
+        return new MessageBodyId(
+                BODY_KINDS.get(body.getKind()), body.getFirst(), body.getLast(), new Digest(body.getDigest()));
     }
 
     private static StatusProto.Builder statusProto(Message.Status status) {
@@ -145,9 +147,9 @@ public final class MessageCodec {
 
     private static DecidedProto.Builder decidedProto(Message.Decided decided, FormatVersion version) {
         return DecidedProto.newBuilder()
-                .setCertificate(
-                        WireParts.encode(decided.certificate(), decided.batch().digest(), version))
-                .setBatch(WireParts.encode(decided.batch()));
+                .setCertificate(ProtoConverters.encode(
+                        decided.certificate(), decided.batch().digest(), version))
+                .setBatch(ProtoConverters.encode(decided.batch()));
     }
 
     public static Optional<Message> decode(ByteString bytes) {
@@ -157,7 +159,7 @@ public final class MessageCodec {
     /** Reads this version and all earlier ones. */
     public static Optional<Message> decode(ByteString bytes, FormatVersion version) {
         try {
-            return Optional.of(decode(Wire.parse(OrderMessage.getDefaultInstance(), bytes), version));
+            return Optional.of(decode(BoundedProtoParser.parse(OrderMessage.getDefaultInstance(), bytes), version));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty(); // The caller reports it as malformed.
         }
@@ -167,11 +169,11 @@ public final class MessageCodec {
         return switch (message.getMessageCase()) {
             case PROPOSE -> propose(message.getPropose(), version);
             case PROPOSE_DIGESTS -> proposeDigests(message.getProposeDigests(), version);
-            case CAST -> new Message.VoteMessage(WireParts.vote(message.getCast()));
-            case STOP -> new Message.Stop(WireParts.vote(message.getStop()));
-            case STOP_DATA -> new Message.StopData(WireParts.stopData(message.getStopData()));
-            case SYNC -> WireParts.sync(message.getSync());
-            case CHECKPOINT -> new Message.Checkpoint(WireParts.vote(message.getCheckpoint()));
+            case CAST -> new Message.VoteMessage(ProtoConverters.vote(message.getCast()));
+            case STOP -> new Message.Stop(ProtoConverters.vote(message.getStop()));
+            case STOP_DATA -> new Message.StopData(ProtoConverters.stopData(message.getStopData()));
+            case SYNC -> ProtoConverters.sync(message.getSync());
+            case CHECKPOINT -> new Message.Checkpoint(ProtoConverters.vote(message.getCheckpoint()));
             case STATUS -> status(message.getStatus());
             case PING -> new Message.Ping(message.getPing());
             case PROBE -> new Message.Probe(message.getProbe());
@@ -194,29 +196,30 @@ public final class MessageCodec {
             case FOUND_BATCH ->
                 new Message.FoundBatch(
                         message.getFoundBatch().getSequence(),
-                        WireParts.batch(message.getFoundBatch().getBatch()));
+                        ProtoConverters.batch(message.getFoundBatch().getBatch()));
             case DECIDED -> decided(message.getDecided(), version);
             case STABLE_CHECKPOINT ->
-                new Message.StableCheckpoint(WireParts.certificate(message.getStableCheckpoint()));
+                new Message.StableCheckpoint(ProtoConverters.certificate(message.getStableCheckpoint()));
             case MESSAGE_NOT_SET -> throw new IllegalArgumentException("expected a message of the ordering protocol");
         };
     }
 
     private static Message propose(ProposeProto propose, FormatVersion version) {
-        Batch batch = WireParts.batch(propose.getBatch());
-        return new Message.Propose(WireParts.vote(propose.getVote(), batch.digest(), version), batch);
+        Batch batch = ProtoConverters.batch(propose.getBatch());
+        return new Message.Propose(ProtoConverters.vote(propose.getVote(), batch.digest(), version), batch);
     }
 
     private static Message proposeDigests(ProposeDigestsProto propose, FormatVersion version) {
         List<Digest> envelopes =
                 propose.getEnvelopesList().stream().map(Digest::new).toList();
         return new Message.ProposeDigests(
-                WireParts.vote(propose.getVote(), Batch.digestOf(envelopes), version), envelopes);
+                ProtoConverters.vote(propose.getVote(), Batch.digestOf(envelopes), version), envelopes);
     }
 
     private static Message decided(DecidedProto decided, FormatVersion version) {
-        Batch batch = WireParts.batch(decided.getBatch());
-        return new Message.Decided(WireParts.certificate(decided.getCertificate(), batch.digest(), version), batch);
+        Batch batch = ProtoConverters.batch(decided.getBatch());
+        return new Message.Decided(
+                ProtoConverters.certificate(decided.getCertificate(), batch.digest(), version), batch);
     }
 
     private static Message status(StatusProto status) {
@@ -234,22 +237,24 @@ public final class MessageCodec {
 
     public static ByteString encode(StopDataBody body) {
         StopDataBodyProto.Builder encoded = StopDataBodyProto.newBuilder();
-        body.stable().ifPresent(stable -> encoded.setStable(WireParts.encode(stable)));
-        body.executed().forEach(decision -> encoded.addExecuted(WireParts.encode(decision)));
-        body.undecided().forEach(known -> encoded.addUndecided(WireParts.encode(known)));
+        body.stable().ifPresent(stable -> encoded.setStable(ProtoConverters.encode(stable)));
+        body.executed().forEach(decision -> encoded.addExecuted(ProtoConverters.encode(decision)));
+        body.undecided().forEach(known -> encoded.addUndecided(ProtoConverters.encode(known)));
         return encoded.build().toByteString();
     }
 
     public static Optional<StopDataBody> decodeStopData(ByteString bytes) {
         try {
-            StopDataBodyProto body =
-                    StopDataBodyProto.parseFrom(Wire.bounded(StopDataBodyProto.getDefaultInstance(), bytes));
-            List<Certificate> executed =
-                    body.getExecutedList().stream().map(WireParts::certificate).toList();
-            List<Certificate> undecided =
-                    body.getUndecidedList().stream().map(WireParts::certificate).toList();
+            StopDataBodyProto body = StopDataBodyProto.parseFrom(
+                    BoundedProtoParser.bounded(StopDataBodyProto.getDefaultInstance(), bytes));
+            List<Certificate> executed = body.getExecutedList().stream()
+                    .map(ProtoConverters::certificate)
+                    .toList();
+            List<Certificate> undecided = body.getUndecidedList().stream()
+                    .map(ProtoConverters::certificate)
+                    .toList();
             Optional<Certificate> stable =
-                    body.hasStable() ? Optional.of(WireParts.certificate(body.getStable())) : Optional.empty();
+                    body.hasStable() ? Optional.of(ProtoConverters.certificate(body.getStable())) : Optional.empty();
             StopDataBody decoded = new StopDataBody(stable, executed, undecided);
             return Optional.of(decoded)
                     .filter(known -> encode(known).equals(bytes)); // Unknown fields could hold any data.
@@ -259,12 +264,12 @@ public final class MessageCodec {
     }
 
     public static CertificateProto encode(Certificate certificate) {
-        return WireParts.encode(certificate);
+        return ProtoConverters.encode(certificate);
     }
 
     public static Optional<Certificate> decodeCertificate(CertificateProto certificate) {
         try {
-            return Optional.of(WireParts.certificate(certificate));
+            return Optional.of(ProtoConverters.certificate(certificate));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -288,8 +293,8 @@ public final class MessageCodec {
     /** The history that encoded evidence names; empty if it names none in which votes are evidence. */
     public static Optional<Digest> historyIdOf(ByteString evidence, Digest group) {
         try {
-            ByteString historyId =
-                    Wire.parse(EvidenceProto.getDefaultInstance(), evidence).getHistory();
+            ByteString historyId = BoundedProtoParser.parse(EvidenceProto.getDefaultInstance(), evidence)
+                    .getHistory();
             return Optional.of(historyId.isEmpty() ? group : new Digest(historyId))
                     .filter(named -> !named.equals(Membership.FOUNDING));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
@@ -300,25 +305,25 @@ public final class MessageCodec {
     private static ByteString encode(Evidence evidence, EvidenceProto.Builder encoded) {
         if (evidence instanceof Evidence.Equivocation equivocation) {
             encoded.setEquivocation(EquivocationProto.newBuilder()
-                    .setFirst(WireParts.encode(equivocation.first()))
-                    .setSecond(WireParts.encode(equivocation.second())));
+                    .setFirst(ProtoConverters.encode(equivocation.first()))
+                    .setSecond(ProtoConverters.encode(equivocation.second())));
         } else if (evidence instanceof Evidence.ForgedEnvelope forged) {
             encoded.setForgedEnvelope(ForgedEnvelopeProto.newBuilder()
                     .setProposal(ProposeProto.newBuilder()
-                            .setVote(WireParts.encode(forged.proposal()))
-                            .setBatch(WireParts.encode(forged.batch())))
+                            .setVote(ProtoConverters.encode(forged.proposal()))
+                            .setBatch(ProtoConverters.encode(forged.batch())))
                     .setIndex(forged.index()));
         } else if (evidence instanceof Evidence.HiddenLock hidden) {
             encoded.setHiddenLock(HiddenLockProto.newBuilder()
-                    .setAccept(WireParts.encode(hidden.accept()))
-                    .setStopData(WireParts.encode(hidden.stopData())));
+                    .setAccept(ProtoConverters.encode(hidden.accept()))
+                    .setStopData(ProtoConverters.encode(hidden.stopData())));
         }
         return encoded.build().toByteString();
     }
 
     public static Optional<Evidence> decodeEvidence(ByteString bytes) {
         try {
-            return decodeEvidence(Wire.parse(EvidenceProto.getDefaultInstance(), bytes));
+            return decodeEvidence(BoundedProtoParser.parse(EvidenceProto.getDefaultInstance(), bytes));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -328,19 +333,19 @@ public final class MessageCodec {
         return switch (evidence.getEvidenceCase()) {
             case EQUIVOCATION ->
                 Optional.of(new Evidence.Equivocation(
-                        WireParts.vote(evidence.getEquivocation().getFirst()),
-                        WireParts.vote(evidence.getEquivocation().getSecond())));
+                        ProtoConverters.vote(evidence.getEquivocation().getFirst()),
+                        ProtoConverters.vote(evidence.getEquivocation().getSecond())));
             case FORGED_ENVELOPE ->
                 Optional.of(new Evidence.ForgedEnvelope(
-                        WireParts.vote(
+                        ProtoConverters.vote(
                                 evidence.getForgedEnvelope().getProposal().getVote()),
-                        WireParts.batch(
+                        ProtoConverters.batch(
                                 evidence.getForgedEnvelope().getProposal().getBatch()),
                         evidence.getForgedEnvelope().getIndex()));
             case HIDDEN_LOCK ->
                 Optional.of(new Evidence.HiddenLock(
-                        WireParts.vote(evidence.getHiddenLock().getAccept()),
-                        WireParts.stopData(evidence.getHiddenLock().getStopData())));
+                        ProtoConverters.vote(evidence.getHiddenLock().getAccept()),
+                        ProtoConverters.stopData(evidence.getHiddenLock().getStopData())));
             case EVIDENCE_NOT_SET -> Optional.empty();
         };
     }

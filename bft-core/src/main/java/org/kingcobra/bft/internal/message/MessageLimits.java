@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.message;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -37,7 +37,8 @@ public record MessageLimits(int batchEnvelopesMax, int batchBytesMax, long stopD
             Limit limit =
                     of(WireFormat.getTagFieldNumber(message.newCodedInput().readTag()));
             return message.size() <= CERTIFICATE_BYTES_MAX + limit.bytes
-                    && !Wire.bounded(OrderMessage.getDefaultInstance(), message, CERTIFICATE_FIELDS_MAX + limit.fields)
+                    && !BoundedProtoParser.bounded(
+                                    OrderMessage.getDefaultInstance(), message, CERTIFICATE_FIELDS_MAX + limit.fields)
                             .isEmpty();
         } catch (IOException e) {
             return false;

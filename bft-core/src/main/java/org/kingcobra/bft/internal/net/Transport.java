@@ -312,7 +312,8 @@ public final class Transport implements AutoCloseable {
         } else if (connection.isDialed()) {
             LinkHello.Builder own = handler.hello(Optional.empty());
             handler.learn(connection.hello().getConfigurations());
-            Greetings.judgeAnswer(connection, own).ifPresentOrElse(connection::close, () -> establish(connection, own));
+            HandshakeCheck.judgeAnswer(connection, own)
+                    .ifPresentOrElse(connection::close, () -> establish(connection, own));
         } else if (connection.hello().hasTestedAddress()) {
             handler.reachedBy(connection.key(), connection.hello().getTestedAddress());
             connection.send(FrameKind.HELLO, ByteString.EMPTY); // It stays a handshake, with that quota and deadline.
@@ -329,8 +330,8 @@ public final class Transport implements AutoCloseable {
         }
         LinkHello peers = connection.hello();
         LinkHello.Builder own = handler.hello(Optional.of(peers));
-        Optional<String> refusal = Greetings.mismatch(own, peers)
-                .or(() -> Greetings.otherHistory(own, peers))
+        Optional<String> refusal = HandshakeCheck.mismatch(own, peers)
+                .or(() -> HandshakeCheck.otherHistory(own, peers))
                 .or(() -> ofHandler)
                 .or(() -> handler.refusal(connection))
                 .or(() -> admit(connection));

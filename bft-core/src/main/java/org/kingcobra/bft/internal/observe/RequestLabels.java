@@ -10,8 +10,8 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.Relay;
-import org.kingcobra.bft.internal.runtime.Workers;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.slf4j.Logger;
@@ -74,7 +74,9 @@ public final class RequestLabels {
             nextRefreshNanos = System.nanoTime() + REFRESH_NANOS;
             refresh = CompletableFuture.runAsync(
                             this::readSchema,
-                            task -> Workers.named("schema").newThread(task).start())
+                            task -> ClientWorkers.named("schema")
+                                    .newThread(task)
+                                    .start())
                     .exceptionally(failure -> {
                         LOG.debug("cannot read the names of the services for the metrics", failure);
                         return null;

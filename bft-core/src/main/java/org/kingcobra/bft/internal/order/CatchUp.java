@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageBodyId;
 
 /**
  * Decides whether a lagging replica replays its peers' logs, or needs a state transfer.
@@ -133,7 +133,7 @@ final class CatchUp {
 
     private long stalledMicros(long timeoutMicros) {
         long peers = state.membership.size().n() - 1L;
-        return STALLED_TIMEOUTS * timeoutMicros + Body.transitMicros(peers * state.settings.batchBytesMax());
+        return STALLED_TIMEOUTS * timeoutMicros + MessageBodyId.transitMicros(peers * state.settings.batchBytesMax());
     }
 
     /** The other voters of the newest known configuration that may have the next batch, and may have executed so far. */

@@ -24,7 +24,7 @@ final class Checkpoints {
     private final OrderState state;
     private final LeaderTimeout timeout;
     private final CatchUp catchUp;
-    private final TreeMap<Long, VoteBox> votes = new TreeMap<>();
+    private final TreeMap<Long, VoteCollector> votes = new TreeMap<>();
     private final TreeMap<Long, Digest> ownStates = new TreeMap<>();
     private Optional<Certificate> proven = Optional.empty();
 
@@ -107,7 +107,7 @@ final class Checkpoints {
     }
 
     private void count(Vote vote) {
-        VoteBox box = votes.computeIfAbsent(vote.slot().sequence(), unused -> new VoteBox());
+        VoteCollector box = votes.computeIfAbsent(vote.slot().sequence(), unused -> new VoteCollector());
         if (box.add(vote, 0).isPresent()) { // This is no equivocation: a repaired replica replaces its earlier vote.
             box.remove(vote.replica());
             box.add(vote);

@@ -228,7 +228,7 @@ final class FailureDetector {
         if (!isAbsent
                 && !isOwnUnusedTurn
                 && !state.regencies.isPassingOver()
-                && !state.syncTimes.explainsDelay(state.nowMicros)) {
+                && !state.fsyncLatencies.explainsDelay(state.nowMicros)) {
             term.blame();
         }
     }
@@ -387,7 +387,7 @@ final class FailureDetector {
         return !state.regencies.isSynced()
                 && unstarted.size() <= state.membership.size().f()
                 && (state.roundTrips.isFar(state.regencies.leader())
-                        || state.syncTimes.isSlow(state.regencies.leader(), state.nowMicros));
+                        || state.fsyncLatencies.isSlow(state.regencies.leader(), state.nowMicros));
     }
 
     /** A faulty leader gains nothing by stretching this, because it could also answer each PING. */
@@ -412,7 +412,7 @@ final class FailureDetector {
         return isWatching()
                 && !state.leads()
                 && sinceMicros > state.nowMicros - timeout.undoubledMicros()
-                && !state.syncTimes.isSlow(state.me, state.nowMicros);
+                && !state.fsyncLatencies.isSlow(state.me, state.nowMicros);
     }
 
     private long waitingSinceMicros(OptionalLong waiting) {

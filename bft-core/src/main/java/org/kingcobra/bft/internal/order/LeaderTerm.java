@@ -92,7 +92,7 @@ final class LeaderTerm {
         if (state.regencies.current() == 0) {
             begin();
         }
-        if (hasBegun() && state.leads() && state.syncTimes.isSlow(state.me, state.nowMicros)) {
+        if (hasBegun() && state.leads() && state.fsyncLatencies.isSlow(state.me, state.nowMicros)) {
             endMicros = Math.min(endMicros, state.nowMicros); // A leader with a slow disk hands over early.
         }
         if (hasEnded() && !isOver()) {

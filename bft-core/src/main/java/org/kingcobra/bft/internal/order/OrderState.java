@@ -30,7 +30,7 @@ import org.kingcobra.bft.model.Identity;
 
 /**
  * The mutable state of the ordering protocol at one replica. The classes that implement the protocol's phases, such as
- * {@link Proposing}, {@link Voting} and {@link LeaderChange}, all share one instance.
+ * {@link Proposer}, {@link Voting} and {@link LeaderChange}, all share one instance.
  */
 final class OrderState {
     final int me;
@@ -38,14 +38,14 @@ final class OrderState {
     final Validation validation;
     Membership membership;
     Regencies regencies;
-    final Instances instances;
+    final ConsensusLog instances;
     final RequestPool pool;
     final LaggingPeers lagging = new LaggingPeers(this);
     final RoundTrips roundTrips;
-    final SyncTimes syncTimes;
+    final FsyncLatencies fsyncLatencies;
     private final Identity identity;
     private final Digest incarnation;
-    private final PastVotes past;
+    private final RegencyHistory past;
     private Roster roster;
     private Optional<Roster> nextRoster;
     private long changeSinceMicros;
@@ -64,10 +64,10 @@ final class OrderState {
         this.settings = settings;
         this.validation = validation;
         this.incarnation = incarnation.nonce();
-        this.instances = new Instances(settings, incarnation.stable());
+        this.instances = new ConsensusLog(settings, incarnation.stable());
         this.pool =
                 new RequestPool(settings.pendingEnvelopesMax(), settings.batchEnvelopesMax(), settings.batchBytesMax());
-        this.past = new PastVotes();
+        this.past = new RegencyHistory();
 
         for (LogRecord entry : incarnation.records()) {
             past.add(entry);
@@ -79,7 +79,7 @@ final class OrderState {
         this.membership = replica.membership().of(roster);
         this.regencies = new Regencies(membership, past);
         this.roundTrips = new RoundTrips(settings, () -> membership);
-        this.syncTimes = new SyncTimes(replica.replicaId(), settings, () -> membership, roundTrips);
+        this.fsyncLatencies = new FsyncLatencies(replica.replicaId(), settings, () -> membership, roundTrips);
         configure();
     }
 
@@ -211,7 +211,7 @@ final class OrderState {
 
     long lastAccepted() {
         long accepted = instances.executed();
-        for (Instance instance : instances.after(accepted)) {
+        for (ConsensusInstance instance : instances.after(accepted)) {
             accepted = instance.ownAccept().isPresent() ? instance.sequence : accepted;
         }
         return accepted;
@@ -223,7 +223,7 @@ final class OrderState {
      */
     OptionalLong waitingSinceMicros() {
         long since = pool.waitingSinceMicros().orElse(Long.MAX_VALUE);
-        for (Instance instance : instances.after(instances.executed())) {
+        for (ConsensusInstance instance : instances.after(instances.executed())) {
             since = instance.isVotedOn() ? Math.min(since, instance.votedMicros()) : since;
         }
         boolean isChanging = nextRoster.isPresent() || instances.executed() < firstCheckpoint();
@@ -354,14 +354,14 @@ final class OrderState {
 
     /** A decision with its batch, if this replica still holds both. */
     Optional<Message.Decided> decision(long sequence) {
-        return instances.find(sequence).flatMap(Instance::asDecided).or(() -> decisions.read(sequence));
+        return instances.find(sequence).flatMap(ConsensusInstance::asDecided).or(() -> decisions.read(sequence));
     }
 
     /** The size of the batch that {@link #decision} would return, without reading the disk. */
     OptionalLong decidedBytes(long sequence) {
         return instances
                 .find(sequence)
-                .flatMap(Instance::decidedBatch)
+                .flatMap(ConsensusInstance::decidedBatch)
                 .map(batch -> OptionalLong.of(batch.bytes()))
                 .orElseGet(() -> decisions.batchBytes(sequence));
     }

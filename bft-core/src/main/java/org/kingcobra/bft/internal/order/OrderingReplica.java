@@ -38,15 +38,15 @@ public final class OrderingReplica {
     private final LeaderTerm term;
     private final TimeFreshness freshness;
 
-    private final Admitting admitting;
+    private final RequestAdmission requestAdmission;
     private final LeaderChange leaderChange;
     private final Checkpoints checkpoints;
     private final CatchUp catchUp;
     private final Retransmission retransmission;
-    private final Offering offering;
-    private final Pulling pulling;
+    private final PayloadAnnouncer announcer;
+    private final PayloadFetcher fetcher;
     private final Voting voting;
-    private final Proposing proposing;
+    private final Proposer proposer;
 
     private final FailureDetector detector;
     private final EarlyMessages early;
@@ -66,17 +66,17 @@ public final class OrderingReplica {
     public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
         state = new OrderState(replica, settings, validation, incarnation);
         timeout = new LeaderTimeout(settings, state.roundTrips::toQuorumMicros);
-        offering = new Offering(state);
-        pulling = new Pulling(state, timeout);
+        announcer = new PayloadAnnouncer(state);
+        fetcher = new PayloadFetcher(state, timeout);
         freshness = new TimeFreshness(timeout::timeoutMicros);
-        admitting = new Admitting(state, timeout, freshness, offering);
+        requestAdmission = new RequestAdmission(state, timeout, freshness, announcer);
         term = new LeaderTerm(state, timeout);
         leaderChange = new LeaderChange(state, timeout, term);
         voting = new Voting(state, leaderChange, freshness);
-        proposing = new Proposing(state, admitting, voting, leaderChange, term);
+        proposer = new Proposer(state, requestAdmission, voting, leaderChange, term);
         catchUp = new CatchUp(state, timeout);
         checkpoints = new Checkpoints(state, timeout, catchUp);
-        retransmission = new Retransmission(state, leaderChange, checkpoints, offering, catchUp);
+        retransmission = new Retransmission(state, leaderChange, checkpoints, announcer, catchUp);
         detector = new FailureDetector(state, timeout, leaderChange, term);
         early = new EarlyMessages(state);
     }
@@ -98,14 +98,14 @@ public final class OrderingReplica {
     /** The index of the protocol: the rule that each message triggers. */
     private void onMessage(int from, Message message) {
         if (message instanceof Message.Forward forward) {
-            admitting.onForward(from, forward.envelope());
+            requestAdmission.onForward(from, forward.envelope());
         } else if (message instanceof Message.Propose propose) {
-            proposing.onPropose(propose);
+            proposer.onPropose(propose);
         } else if (message instanceof Message.ProposeDigests propose) {
-            proposing.onProposeDigests(propose);
+            proposer.onProposeDigests(propose);
         } else if (message instanceof Message.VoteMessage vote) {
             if (vote.vote().kind() == SignedKind.PROPOSE) {
-                proposing.onRelayedProposal(vote.vote());
+                proposer.onRelayedProposal(vote.vote());
             } else {
                 voting.onVote(from, vote.vote());
             }
@@ -137,12 +137,12 @@ public final class OrderingReplica {
         } else if (message instanceof Message.Decided decided) {
             retransmission.onDecided(decided);
         } else if (message instanceof Message.Have have) {
-            pulling.onHave(from, have);
+            fetcher.onHave(from, have);
         } else if (message instanceof Message.Want want) {
-            offering.onWant(from, want.body());
+            announcer.onWant(from, want.body());
         } else if (message instanceof Message.Echo echo) {
             state.roundTrips.onEcho(from, echo, state.nowMicros);
-            state.syncTimes.onEcho(from, echo.syncMicros());
+            state.fsyncLatencies.onEcho(from, echo.syncMicros());
         } else if (!(message
                 instanceof Message.Probe)) { // The node answers it, because an effect would wait for the disk.
             throw new IllegalArgumentException("unknown message: " + message);
@@ -170,22 +170,22 @@ public final class OrderingReplica {
             mayRejoin = true;
         } else if (event instanceof Event.Linked linked) {
             detector.onLink(linked.peer(), true);
-            pulling.forget(linked.peer());
+            fetcher.forget(linked.peer());
             catchUp.forget(linked.peer());
             retransmission.onLinked(linked.peer());
         } else if (event instanceof Event.Unlinked unlinked) {
             detector.onLink(unlinked.peer(), false);
-            pulling.forget(unlinked.peer());
+            fetcher.forget(unlinked.peer());
             state.roundTrips.onUnlinked(unlinked.peer());
-            state.syncTimes.onUnlinked(unlinked.peer());
+            state.fsyncLatencies.onUnlinked(unlinked.peer());
         } else if (event instanceof Event.HandOver) {
             isStopping = true;
             stepDownIfStopping();
         } else if (event instanceof Event.Settled) {
-            proposing.matchEnvelopes();
+            proposer.matchEnvelopes();
             voting.onSettled();
-            pulling.advance();
-            proposing.proposePending();
+            fetcher.advance();
+            proposer.proposePending();
         } else if (event instanceof Event.Tick) {
             onTick();
         } else {
@@ -209,18 +209,18 @@ public final class OrderingReplica {
     /** Fires the timers that are due (rule 7). A leader also proposes here, in case its inbox is never empty. */
     private void onTick() {
         if (detector.isLeaderLate()) {
-            admitting.forgetSpent(); // The leader is not late with an envelope that has nothing left to execute.
+            requestAdmission.forgetSpent(); // The leader is not late with an envelope that has nothing left to execute.
         }
         detector.tick();
-        admitting.tick();
+        requestAdmission.tick();
         if (state.nowMicros >= retransmission.nextWakeMicros(state.waitingSinceMicros())) {
             retransmission.onStatusTimer();
             askToRejoin();
         }
-        proposing.matchEnvelopes();
+        proposer.matchEnvelopes();
         voting.advanceAll();
-        pulling.advance();
-        proposing.proposePending();
+        fetcher.advance();
+        proposer.proposePending();
     }
 
     /** On the status timer, if this incarnation is up to date and no member: submit REJOIN (rule 11). */
@@ -242,7 +242,7 @@ public final class OrderingReplica {
 
         early.take().forEach(this::onReceived);
         if (wasSynced) {
-            pulling.onRegencyStarted();
+            fetcher.onRegencyStarted();
             retransmission.onRegencyStarted();
         }
         stepDownIfStopping();
@@ -266,12 +266,12 @@ public final class OrderingReplica {
         if (!state.leads() && Routing.of(envelope).filter(Routing::isToLeader).isPresent()) {
             detector.onPrompt();
         }
-        return admitting.onRequest(envelope);
+        return requestAdmission.onRequest(envelope);
     }
 
     /** Whether {@link #submit} would now be certain to validate the envelope with this digest. It changes nothing. */
     public boolean wouldValidate(Digest envelope) {
-        return !catchUp.isFarBehind() && admitting.isNew(envelope);
+        return !catchUp.isFarBehind() && requestAdmission.isNew(envelope);
     }
 
     /** The reason why the message of the last {@link Event.Received} was refused; empty if it was used. */
@@ -306,10 +306,10 @@ public final class OrderingReplica {
         return Longs.min(
                 detector.nextWakeMicros(waiting),
                 retransmission.nextWakeMicros(waiting),
-                admitting.nextWakeMicros(),
+                requestAdmission.nextWakeMicros(),
                 voting.nextWakeMicros(),
-                proposing.nextWakeMicros(),
-                pulling.nextWakeMicros());
+                proposer.nextWakeMicros(),
+                fetcher.nextWakeMicros());
     }
 
     /** A summary of the replica's progress, for reports. */
@@ -329,8 +329,8 @@ public final class OrderingReplica {
 
         state.instances
                 .find(done.sequence())
-                .flatMap(Instance::decidedBatch)
-                .ifPresent(batch -> admitting.onExecuted(done.sequence(), batch, done.work()));
+                .flatMap(ConsensusInstance::decidedBatch)
+                .ifPresent(batch -> requestAdmission.onExecuted(done.sequence(), batch, done.work()));
         state.progressed();
         done.nextRoster().ifPresent(state::follow);
         if (state.enterNextMembership()) {
@@ -348,7 +348,7 @@ public final class OrderingReplica {
         if (checkpoint.sequence() > state.instances.executed() || state.isDiverged()) {
             state.instances.restore(checkpoint);
             state.settle(done.roster(), done.nextRoster());
-            admitting.forgetSpent();
+            requestAdmission.forgetSpent();
             state.pool.reset(); // Its proposals may have left envelopes unfinished.
             timeout.reset(state.nowMicros);
             checkpoints.onRestored(checkpoint);
@@ -369,13 +369,13 @@ public final class OrderingReplica {
     }
 
     /** The sync times of all disks. The caller reports this replica's syncs. */
-    public SyncTimes syncTimes() {
-        return state.syncTimes;
+    public FsyncLatencies fsyncLatencies() {
+        return state.fsyncLatencies;
     }
 
     /** Whether this voter's disk is much slower than those of a quorum, so that it should not lead. */
     public boolean hasSlowDisk(int replicaId) {
-        return state.syncTimes.isSlow(replicaId, state.nowMicros);
+        return state.fsyncLatencies.isSlow(replicaId, state.nowMicros);
     }
 
     /** The current leader timeout, with its doublings. */
@@ -416,7 +416,7 @@ public final class OrderingReplica {
                 && proposed(sequence).isEmpty();
     }
 
-    private Optional<Instance.Proposal> proposed(long sequence) {
+    private Optional<ConsensusInstance.Proposal> proposed(long sequence) {
         return state.instances.find(sequence).flatMap(instance -> instance.proposal(state.regencies.installed()));
     }
 

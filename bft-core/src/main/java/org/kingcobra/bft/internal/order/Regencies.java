@@ -25,7 +25,7 @@ final class Regencies {
     private final TreeSet<Integer> heard = new TreeSet<>();
 
     private Optional<Message.Sync> sync = Optional.empty();
-    private final PastVotes past;
+    private final RegencyHistory past;
     private long executedByOthers;
     private long installed;
     private long carried;
@@ -38,7 +38,7 @@ final class Regencies {
      * Begins at the highest regency that this incarnation has entered. After a restart that regency counts as not
      * started until its SYNC arrives again.
      */
-    Regencies(Membership membership, PastVotes past) {
+    Regencies(Membership membership, RegencyHistory past) {
         this.membership = membership;
         this.past = past;
         this.installed = past.regency(membership.id());
@@ -208,7 +208,7 @@ final class Regencies {
     }
 
     /** The installed regency starts. */
-    void start(Message.Sync by, SyncChoice choice) {
+    void start(Message.Sync by, ReproposalChoice choice) {
         check(by.slot().regency() == installed && !synced, "sync of %s, installed %s", by.slot(), installed);
         sync = Optional.of(by);
         synced = true;

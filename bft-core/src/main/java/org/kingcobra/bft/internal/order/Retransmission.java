@@ -6,9 +6,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.kingcobra.bft.internal.message.Batch;
-import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageBodyId;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
@@ -34,7 +34,7 @@ final class Retransmission {
     private final Checkpoints checkpoints;
     private final PeerRateLimit answers;
     private final PeerRateLimit continuations;
-    private final Offering offering;
+    private final PayloadAnnouncer announcer;
     private final CatchUp catchUp;
     private final TreeMap<Integer, Message.Status> latest = new TreeMap<>();
 
@@ -51,15 +51,19 @@ final class Retransmission {
     private long fetched;
 
     Retransmission(
-            OrderState state, LeaderChange leaderChange, Checkpoints checkpoints, Offering offering, CatchUp catchUp) {
+            OrderState state,
+            LeaderChange leaderChange,
+            Checkpoints checkpoints,
+            PayloadAnnouncer announcer,
+            CatchUp catchUp) {
         this.catchUp = catchUp;
         this.state = state;
         this.leaderChange = leaderChange;
         this.checkpoints = checkpoints;
         long periodMicros = state.settings.statusMicros() / 2;
         this.answers = new PeerRateLimit(1, periodMicros);
-        this.continuations = new PeerRateLimit(Offering.DECISIONS_MAX, periodMicros);
-        this.offering = offering;
+        this.continuations = new PeerRateLimit(PayloadAnnouncer.DECISIONS_MAX, periodMicros);
+        this.announcer = announcer;
     }
 
     /**
@@ -122,7 +126,7 @@ final class Retransmission {
     }
 
     private void fetchMissing(boolean isStalled) {
-        for (Instance instance : state.instances.after(state.instances.executed())) {
+        for (ConsensusInstance instance : state.instances.after(state.instances.executed())) {
             instance.missing(state.quorum())
                     .filter(certificate -> state.instances.isNear(instance.sequence))
                     .filter(certificate -> isStalled || instance.chosen().isPresent())
@@ -154,17 +158,17 @@ final class Retransmission {
 
     /** On FETCH, if the batch is here: offer it. */
     void onFetchBatch(int from, Message.FetchBatch message) {
-        Body body = new Body(Body.Kind.FOUND_BATCH, message.sequence(), message.digest());
-        Optional<Batch> batch = offering.batch(body);
+        MessageBodyId body = new MessageBodyId(MessageBodyId.Kind.FOUND_BATCH, message.sequence(), message.digest());
+        Optional<Batch> batch = announcer.batch(body);
         if (state.require(batch.isPresent(), Refusal.BATCH_UNKNOWN)) {
-            offering.offer(from, body, batch.orElseThrow().bytes());
+            announcer.offer(from, body, batch.orElseThrow().bytes());
         }
     }
 
     /** On a fetched batch, if a proposal or certificate names its digest: keep it. */
     void onFoundBatch(Message.FoundBatch message) {
         Digest digest = message.batch().digest();
-        Optional<Instance> needing =
+        Optional<ConsensusInstance> needing =
                 state.instances.find(message.sequence()).filter(instance -> instance.hasUseFor(digest, state.quorum()));
         if (state.require(state.fits(message.batch()), Refusal.MALFORMED)
                 && state.require(needing.isPresent(), Refusal.NOT_NEEDED)) {
@@ -179,7 +183,7 @@ final class Retransmission {
         if (!state.requireOpen(certificate.sequence()) || !state.require(isIntact, Refusal.MALFORMED)) {
             return;
         }
-        Instance instance = state.instances.at(certificate.sequence());
+        ConsensusInstance instance = state.instances.at(certificate.sequence());
         if (instance.isDecided() || state.requireValid(certificate, SignedKind.ACCEPT)) {
             instance.decide(instance.decision().orElse(certificate));
             fetched = Math.max(fetched, instance.sequence);
@@ -285,11 +289,11 @@ final class Retransmission {
         }
     }
 
-    private void repeatVotes(int from, long executed, Predicate<Instance> isMissed) {
-        for (Instance instance : state.instances.after(executed)) {
+    private void repeatVotes(int from, long executed, Predicate<ConsensusInstance> isMissed) {
+        for (ConsensusInstance instance : state.instances.after(executed)) {
             if (!instance.isDecided() && isMissed.test(instance)) {
                 instance.proposal(state.regencies.installed())
-                        .flatMap(Instance.Proposal::signed)
+                        .flatMap(ConsensusInstance.Proposal::signed)
                         .ifPresent(proposed -> repeatProposal(from, instance, proposed));
                 instance.ownWrite().ifPresent(vote -> state.send(from, new Message.VoteMessage(vote)));
                 instance.ownAccept().ifPresent(vote -> state.send(from, new Message.VoteMessage(vote)));
@@ -298,7 +302,7 @@ final class Retransmission {
     }
 
     /** Whether this replica voted so long ago that the peer should have reported the batch as executed. */
-    private boolean isLate(Instance instance, int peer, long marginMicros) {
+    private boolean isLate(ConsensusInstance instance, int peer, long marginMicros) {
         return state.nowMicros - instance.votedMicros() >= Math.max(marginMicros, travelMicros(peer));
     }
 
@@ -309,12 +313,12 @@ final class Retransmission {
     }
 
     /** The leader offers its proposal again. The others relay its vote alone, which exposes an equivocating leader. */
-    private void repeatProposal(int to, Instance instance, Vote proposed) {
+    private void repeatProposal(int to, ConsensusInstance instance, Vote proposed) {
         if (!state.leads()) {
             state.send(to, new Message.VoteMessage(proposed));
         } else {
-            Body body = new Body(Body.Kind.PROPOSE, instance.sequence, proposed.digest());
-            offering.batch(body).ifPresent(batch -> offering.offer(to, body, batch.bytes()));
+            MessageBodyId body = new MessageBodyId(MessageBodyId.Kind.PROPOSE, instance.sequence, proposed.digest());
+            announcer.batch(body).ifPresent(batch -> announcer.offer(to, body, batch.bytes()));
         }
     }
 
@@ -341,7 +345,7 @@ final class Retransmission {
                         .isPresent()) {
             return;
         }
-        long upTo = offering.offerDecisions(from, next, logEnd);
+        long upTo = announcer.offerDecisions(from, next, logEnd);
         if (state.decidedBytes(upTo + 1).isPresent()) {
             laggards.add(from);
         } else if (wasLaggard && upTo >= next && status.membership() == state.membership.id()) {
@@ -352,6 +356,6 @@ final class Retransmission {
     private boolean maySend(int peer, Message.Sync sync) {
         long bytes =
                 sync.proofs().stream().mapToLong(proof -> proof.body().size()).sum();
-        return offering.maySend(peer, bytes);
+        return announcer.maySend(peer, bytes);
     }
 }

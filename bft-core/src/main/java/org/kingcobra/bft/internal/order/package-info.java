@@ -9,8 +9,8 @@
  * <p>Start reading at {@link OrderingReplica}, which dispatches each event to one of these classes:
  *
  * <ul>
- *   <li>{@link Admitting} validates client requests and queues them.
- *   <li>{@link Proposing} and {@link Voting} run the normal case: PROPOSE, WRITE and ACCEPT (PBFT's PRE-PREPARE,
+ *   <li>{@link RequestAdmission} validates client requests and queues them.
+ *   <li>{@link Proposer} and {@link Voting} run the normal case: PROPOSE, WRITE and ACCEPT (PBFT's PRE-PREPARE,
  *       PREPARE and COMMIT).
  *   <li>{@link FailureDetector} and {@link LeaderChange} replace the leader (the view change).
  *   <li>{@link Checkpoints} certifies the state, so that the log can be truncated.

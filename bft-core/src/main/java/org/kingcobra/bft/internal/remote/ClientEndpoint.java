@@ -40,8 +40,8 @@ import org.kingcobra.bft.internal.net.TlsContexts;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
 import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.util.CallScope;
-import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.FrameKind;
@@ -169,7 +169,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             }
         }
         var unused = probe();
-        if (isRefused(ClientSessions.NOT_PERMITTED)) {
+        if (isRefused(ClientConnections.NOT_PERMITTED)) {
             client().orElseThrow().failUnconnected(Long.MAX_VALUE);
         }
         Duration next = Comparators.min(delay.multipliedBy(2), PROBE_DELAY_MAX);
@@ -218,7 +218,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     public void awaitConnected() {
         Duration left =
                 timeout.minusNanos(System.nanoTime() - CallScope.current().startNanos());
-        await(left, () -> firstFree > 0 || isClosed || isRefused(ClientSessions.NOT_PERMITTED));
+        await(left, () -> firstFree > 0 || isClosed || isRefused(ClientConnections.NOT_PERMITTED));
         if (isClosed) {
             throw new GroupClosedException();
         } else if (firstFree == 0) {
@@ -235,8 +235,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 .map(reports::get)
                 .filter(report -> report != null && report.hasMark())
                 .count();
-        return isRefused(ClientSessions.NOT_PERMITTED)
-                ? new ClientNotPermittedException(identity.id(), isRefused(ClientSessions.SUSPENDED))
+        return isRefused(ClientConnections.NOT_PERMITTED)
+                ? new ClientNotPermittedException(identity.id(), isRefused(ClientConnections.SUSPENDED))
                 : new NotSentException("no quorum: " + ready + " of "
                         + newest.size().n() + " replicas were ready within " + timeout.toMillis() + " ms, and "
                         + newest.size().quorum() + " are required"
@@ -247,7 +247,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public boolean isSuspended() {
-        return wasSuspended && isRefused(ClientSessions.SUSPENDED);
+        return wasSuspended && isRefused(ClientConnections.SUSPENDED);
     }
 
     /** Up to 2f replicas may lack a permit that was just acknowledged, so n-f replicas must refuse the key. */
@@ -337,7 +337,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 break;
             }
         }
-        ReportComparison compared = new ReportComparison(newest, new TreeMap<>(reports), historyId, reached);
+        StatusComparison compared = new StatusComparison(newest, new TreeMap<>(reports), historyId, reached);
         return new GroupStatus(newest.members().entrySet().stream()
                 .map(replicaId -> memberStatus(replicaId.getKey(), replicaId.getValue(), compared))
                 .toList());
@@ -366,7 +366,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         }
     }
 
-    private MemberStatus memberStatus(int replicaId, Member holder, ReportComparison compared) {
+    private MemberStatus memberStatus(int replicaId, Member holder, StatusComparison compared) {
         String address = Optional.ofNullable(routes().get(replicaId))
                 .map(route -> route.address().toString())
                 .orElse("");
@@ -533,7 +533,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             case EVIDENCE -> judge(payload);
 
             case BACKUP -> {
-                BackupResponse response = Wire.parse(BackupResponse.getDefaultInstance(), payload);
+                BackupResponse response = BoundedProtoParser.parse(BackupResponse.getDefaultInstance(), payload);
                 Optional.ofNullable(backupCalls.get(replicaId))
                         .filter(call -> call.number == response.getNumber())
                         .ifPresent(call -> call.response.complete(response));
@@ -552,7 +552,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public ByteString heartbeat() {
-        wasSuspended = isRefused(ClientSessions.SUSPENDED);
+        wasSuspended = isRefused(ClientConnections.SUSPENDED);
         searchIfLost(transport);
         return LinkCodec.encode(configurations().newest().number());
     }

@@ -3,12 +3,12 @@ package org.kingcobra.bft.internal.remote;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.net.NetworkThreads;
+import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
-import org.kingcobra.bft.internal.runtime.Workers;
 
 /** The threads and the memory that all remote clients of a JVM share. They end with the last client. */
-record ClientThreads(NetworkThreads network, Workers workers, MemoryBudget budget) {
+record ClientThreads(NetworkThreads network, ClientWorkers workers, MemoryBudget budget) {
     private static final AtomicInteger USERS = new AtomicInteger();
     private static @Nullable ClientThreads shared;
 
@@ -16,7 +16,7 @@ record ClientThreads(NetworkThreads network, Workers workers, MemoryBudget budge
         if (shared == null) {
             HeapShares heap = HeapShares.ofThisMachine(1);
             shared = new ClientThreads(
-                    new NetworkThreads(heap.frames()), new Workers(), new MemoryBudget(heap.operations()));
+                    new NetworkThreads(heap.frames()), new ClientWorkers(), new MemoryBudget(heap.operations()));
         }
         USERS.incrementAndGet();
         return shared;

@@ -16,14 +16,14 @@ import org.kingcobra.bft.CatchUpProgress;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.client.ClientEffect;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkBusy;
 import org.kingcobra.bft.internal.wire.LinkCatchUp;
@@ -69,7 +69,7 @@ public final class LinkCodec {
                 .build();
     }
 
-    static ByteString encode(Notice.ReadReply read) {
+    static ByteString encode(ReplicaNotice.ReadReply read) {
         LinkReadReply.Builder encoded = LinkReadReply.newBuilder()
                 .setNumber(read.number())
                 .setMark(encode(read.answer().mark()));
@@ -79,7 +79,7 @@ public final class LinkCodec {
         return encoded.build().toByteString();
     }
 
-    static ByteString encode(Notice.Busy busy) {
+    static ByteString encode(ReplicaNotice.Busy busy) {
         return LinkBusy.newBuilder()
                 .setFirstOperation(busy.firstOperation())
                 .setReason(busy.reason())
@@ -87,7 +87,7 @@ public final class LinkCodec {
                 .toByteString();
     }
 
-    static ByteString encode(Notice.Spent spent) {
+    static ByteString encode(ReplicaNotice.Spent spent) {
         return LinkSpent.newBuilder()
                 .setFirstOperation(spent.envelope().firstOperation())
                 .setHasExpired(spent.envelope().hasExpired())
@@ -120,7 +120,7 @@ public final class LinkCodec {
     }
 
     static ReplicaMonitor.ChainHead chainHead(ByteString payload) throws InvalidProtocolBufferException {
-        LinkChainHead head = Wire.parse(LinkChainHead.getDefaultInstance(), payload);
+        LinkChainHead head = BoundedProtoParser.parse(LinkChainHead.getDefaultInstance(), payload);
         return new ReplicaMonitor.ChainHead(head.getSequence(), new Digest(sized(head.getChainHead(), Digest.BYTES)));
     }
 
@@ -161,9 +161,10 @@ public final class LinkCodec {
         return new ReadMark(mark.getMembership(), mark.getAccepted(), mark.getExecuted());
     }
 
-    public static Notice readReply(ByteString payload) throws InvalidProtocolBufferException {
-        LinkReadReply read = Wire.parse(LinkReadReply.getDefaultInstance(), atMost(payload, READ_REPLY_BYTES_MAX));
-        return new Notice.ReadReply(
+    public static ReplicaNotice readReply(ByteString payload) throws InvalidProtocolBufferException {
+        LinkReadReply read =
+                BoundedProtoParser.parse(LinkReadReply.getDefaultInstance(), atMost(payload, READ_REPLY_BYTES_MAX));
+        return new ReplicaNotice.ReadReply(
                 read.getNumber(),
                 new ReadResponse(
                         mark(read.getMark()),
@@ -171,23 +172,23 @@ public final class LinkCodec {
                         read.hasResult() || read.getDeclined()));
     }
 
-    public static Notice busy(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {
-        LinkBusy busy = Wire.parse(LinkBusy.getDefaultInstance(), payload);
-        return new Notice.Busy(client, busy.getFirstOperation(), Connection.printable(busy.getReason()));
+    public static ReplicaNotice busy(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {
+        LinkBusy busy = BoundedProtoParser.parse(LinkBusy.getDefaultInstance(), payload);
+        return new ReplicaNotice.Busy(client, busy.getFirstOperation(), Connection.printable(busy.getReason()));
     }
 
-    public static Notice spent(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {
-        LinkSpent spent = Wire.parse(LinkSpent.getDefaultInstance(), payload);
-        return new Notice.Spent(new SpentEnvelope(client, spent.getFirstOperation(), spent.getHasExpired()));
+    public static ReplicaNotice spent(ClientInstance client, ByteString payload) throws InvalidProtocolBufferException {
+        LinkSpent spent = BoundedProtoParser.parse(LinkSpent.getDefaultInstance(), payload);
+        return new ReplicaNotice.Spent(new SpentEnvelope(client, spent.getFirstOperation(), spent.getHasExpired()));
     }
 
-    public static Notice leader(ByteString payload) throws InvalidProtocolBufferException {
-        LinkLeader hint = Wire.parse(LinkLeader.getDefaultInstance(), payload);
-        return new Notice.Leader(new LeaderHint(hint.getMembership(), hint.getRegency(), hint.getLeader()));
+    public static ReplicaNotice leader(ByteString payload) throws InvalidProtocolBufferException {
+        LinkLeader hint = BoundedProtoParser.parse(LinkLeader.getDefaultInstance(), payload);
+        return new ReplicaNotice.Leader(new LeaderHint(hint.getMembership(), hint.getRegency(), hint.getLeader()));
     }
 
     public static LinkReport report(ByteString payload) throws InvalidProtocolBufferException {
-        LinkReport report = Wire.parse(LinkReport.getDefaultInstance(), payload);
+        LinkReport report = BoundedProtoParser.parse(LinkReport.getDefaultInstance(), payload);
         var unused = sized(report.getChainHead(), Digest.BYTES);
         var unusedHistory = sized(report.getHistory(), report.getHistory().isEmpty() ? 0 : Digest.BYTES);
         return report;

@@ -28,13 +28,13 @@ import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
+import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.EventBudget;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
-import org.kingcobra.bft.internal.runtime.Workers;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkEvent;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
@@ -71,7 +71,7 @@ abstract class RemoteGroup extends ClientRuntime {
     private volatile long sequence;
     private volatile long agreedMicros;
 
-    RemoteGroup(GroupConfig config, Workers workers) {
+    RemoteGroup(GroupConfig config, ClientWorkers workers) {
         super(workers, HeapShares.ofThisMachine(1), config.rules().envelopeBytesMax());
         this.config = config;
         this.chain = config.chain();
@@ -185,15 +185,16 @@ abstract class RemoteGroup extends ClientRuntime {
         } else if (client.isPresent()) {
             GroupClient receiver = client.get();
             switch (kind) {
-                case REPLY -> receiver.receive(replicaId, Wire.parse(SignedReply.getDefaultInstance(), payload));
+                case REPLY ->
+                    receiver.receive(replicaId, BoundedProtoParser.parse(SignedReply.getDefaultInstance(), payload));
                 case BUSY -> receiver.notice(replicaId, LinkCodec.busy(receiver.instance(), payload));
                 case SPENT -> receiver.notice(replicaId, LinkCodec.spent(receiver.instance(), payload));
                 case LEADER -> receiver.notice(replicaId, LinkCodec.leader(payload));
                 case READ_REPLY -> receiver.notice(replicaId, LinkCodec.readReply(payload));
                 case RELAY_REPLY ->
-                    receiver.relayed(replicaId, Wire.parse(LinkRelayReply.getDefaultInstance(), payload));
+                    receiver.relayed(replicaId, BoundedProtoParser.parse(LinkRelayReply.getDefaultInstance(), payload));
                 case EVENT -> {
-                    LinkEvent event = Wire.parse(LinkEvent.getDefaultInstance(), payload);
+                    LinkEvent event = BoundedProtoParser.parse(LinkEvent.getDefaultInstance(), payload);
                     topics.getOrDefault(event.getTopic(), Set.of())
                             .forEach(sink -> sink.receive(replicaId, event.getReply()));
                 }
@@ -303,9 +304,9 @@ abstract class RemoteGroup extends ClientRuntime {
                     "expected a topic of at most %s bytes",
                     Limits.TOPIC_BYTES_MAX);
             checkState(
-                    topics.size() < ClientSessions.TOPICS_MAX || topics.containsKey(topic),
+                    topics.size() < ClientConnections.TOPICS_MAX || topics.containsKey(topic),
                     "too many subscriptions: a client may have at most %s topics. Close a subscription",
-                    ClientSessions.TOPICS_MAX);
+                    ClientConnections.TOPICS_MAX);
             topics.computeIfAbsent(topic, unused -> new CopyOnWriteArraySet<>()).add(sink);
             broadcast(FrameKind.SUBSCRIBE, name);
         }

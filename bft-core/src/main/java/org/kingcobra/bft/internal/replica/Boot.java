@@ -11,9 +11,9 @@ import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.governance.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.LogSalvage;
-import org.kingcobra.bft.internal.log.Recovered;
-import org.kingcobra.bft.internal.log.Recovered.Cut;
-import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
+import org.kingcobra.bft.internal.log.RecoveryResult;
+import org.kingcobra.bft.internal.log.RecoveryResult.Cut;
+import org.kingcobra.bft.internal.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.SetAsideFolder;
@@ -120,9 +120,9 @@ public record Boot(
         return reasonForAmnesia(storage, ReplicaLog.inspect(storage, owner), durability);
     }
 
-    private static Optional<String> reasonForAmnesia(Storage storage, Recovered found, Durability durability) {
+    private static Optional<String> reasonForAmnesia(Storage storage, RecoveryResult found, Durability durability) {
         if (FirstBoot.decide(storage, found, durability) != FirstBoot.Start.AMNESIAC) {
-            return isCovered(found.cut(), found.snapshot().map(Recovered.Snapshot::checkpoint))
+            return isCovered(found.cut(), found.snapshot().map(RecoveryResult.Snapshot::checkpoint))
                     ? Optional.empty()
                     : Optional.of("its snapshot is lost");
         }
@@ -177,7 +177,7 @@ public record Boot(
             Durability durability,
             ReplicaConfig config,
             List<String> repairs) {
-        Recovered recovered = opened.recovered();
+        RecoveryResult recovered = opened.recovered();
         Digest nonce = recovered
                 .incarnation()
                 .map(LoggedIncarnation::nonce)
@@ -203,7 +203,7 @@ public record Boot(
      * Restores a snapshot, if a quorum has signed it. Services that cannot restore such a snapshot fail at every
      * replica. Amnesia would then stop the whole group, so the start is refused instead.
      */
-    private static Optional<Restored> restore(Recovered.Snapshot stored, ReplicaConfig config) {
+    private static Optional<Restored> restore(RecoveryResult.Snapshot stored, ReplicaConfig config) {
         Certificate checkpoint = stored.checkpoint();
         int chunkBytes = config.transfer().chunkBytes();
         List<Page> index = Snapshot.index(stored.state().pages(), chunkBytes);
@@ -234,7 +234,7 @@ public record Boot(
         return Optional.of(new Restored(executor, snapshot));
     }
 
-    private static String unfit(Recovered.Snapshot stored, String problem) {
+    private static String unfit(RecoveryResult.Snapshot stored, String problem) {
         return "the services are incompatible with the intact snapshot of batch " + stored.sequence() + ": " + problem
                 + ". Nothing is lost: fix the service, or start the version that wrote the snapshot";
     }

@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.Identity;
 
 /**
  * A signed random nonce that identifies one data folder of a replica. Two different tokens from the same replica reveal
- * that it has started from an empty folder twice. See {@link BootPoll}.
+ * that it has started from an empty folder twice. See {@link FirstBootPoll}.
  */
 public final class BootToken {
     public static final int BYTES = Digest.BYTES + 64;

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.model.Digest;
@@ -106,8 +106,8 @@ final class CheckpointStates {
     }
 
     /** Converts a snapshot to the form that the log stores. */
-    static Recovered.Snapshot snapshot(Snapshot state) {
-        return new Recovered.Snapshot(state.checkpoint(), state.state());
+    static RecoveryResult.Snapshot snapshot(Snapshot state) {
+        return new RecoveryResult.Snapshot(state.checkpoint(), state.state());
     }
 
     /** Restores a certified state into a fresh executor, which takes over the tile files of the previous one. */

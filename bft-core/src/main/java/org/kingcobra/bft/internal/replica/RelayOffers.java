@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
 import org.kingcobra.bft.model.ClientId;
@@ -89,7 +89,7 @@ public final class RelayOffers {
     }
 
     /** On an answer: end the offers of its envelope, and return their relays. An envelope that was put off keeps them. */
-    public synchronized List<ClientInstance> take(Execution.Answer answer, Collection<Digest> putOff) {
+    public synchronized List<ClientInstance> take(BatchOutcome.Answer answer, Collection<Digest> putOff) {
         if (byDigest.isEmpty()
                 || !byDigest.containsKey(answer.request())
                 || putOff.contains(new Digest(answer.request()))) {

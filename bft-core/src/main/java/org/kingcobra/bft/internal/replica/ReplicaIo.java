@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.DownloadProgress;
@@ -33,12 +33,12 @@ public interface ReplicaIo {
     void sync(long position);
 
     /** Executes a batch on a stack that is deep enough for its services. */
-    default Execution execute(DecidedBatch batch, Supplier<Execution> execution) {
+    default BatchOutcome execute(DecidedBatch batch, Supplier<BatchOutcome> execution) {
         return execution.get();
     }
 
     /** Comes before {@link #executed}, for a shell that keeps the whole history. */
-    default void chained(Message.Decided decided, Digest previousHead, Execution execution) {}
+    default void chained(Message.Decided decided, Digest previousHead, BatchOutcome execution) {}
 
     /** A quorum has signed this replica's own state. Once {@link #writeHistory} succeeds, the log may lose the batches up to it. */
     default void certified(Snapshot snapshot) {}
@@ -54,7 +54,7 @@ public interface ReplicaIo {
     }
 
     /** A batch was executed, so the shell answers its clients. */
-    void executed(DecidedBatch batch, Execution execution);
+    void executed(DecidedBatch batch, BatchOutcome execution);
 
     /** This replica has reached a checkpoint with a state of this digest. */
     default void reached(long sequence, Digest state) {}

@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.governance.Erasure;
 import org.kingcobra.bft.internal.log.PageFiles;
 import org.kingcobra.bft.internal.log.ReplicaLog;
@@ -91,11 +91,11 @@ public final class ReplicaNode {
     private final ReplicaIo io;
     private final OrderingReplica order;
     private final StateTransfer transfer;
-    private final Reconfiguring reconfiguring;
-    private final Announcing announcing;
-    private final Accusing accusing;
+    private final ReconfigurationHandler reconfigurations;
+    private final VersionAnnouncer versionAnnouncer;
+    private final FaultReporter faultReporter;
     private final AddressCheck addresses;
-    private final AnswerLog answers;
+    private final ReplayDivergenceCheck answers;
     private final CheckpointStates checkpoints;
     private final CheckpointSchedule schedule;
 
@@ -106,7 +106,7 @@ public final class ReplicaNode {
     private final Optional<ReplicaLog> log;
 
     /** The old batches for lagging peers, if this replica has no log. */
-    private final HeapDecisions heapDecisions;
+    private final InMemoryDecisionLog heapDecisions;
 
     private final WriteBarrier barrier;
     private final AwakeClock clock;
@@ -163,22 +163,22 @@ public final class ReplicaNode {
                 config.order(),
                 validation,
                 boot.incarnation());
-        heapDecisions = new HeapDecisions(config.order());
+        heapDecisions = new InMemoryDecisionLog(config.order());
         order.serveFrom(log.isPresent() ? log.get().decisions() : heapDecisions);
         transfer = new StateTransfer(
                 config.replica().membership(), config.replica().replicaId(), config.transfer());
-        reconfiguring = new Reconfiguring(config, io, order, transfer);
-        announcing = new Announcing(config, io, order);
+        reconfigurations = new ReconfigurationHandler(config, io, order, transfer);
+        versionAnnouncer = new VersionAnnouncer(config, io, order);
         addresses = new AddressCheck(
                 self.identity().id(),
                 config.order().idleStatusMicros(),
                 () -> configurations().newest(),
                 io.dialer(),
                 io::warn);
-        accusing = new Accusing(config, io, order, validation, addresses);
-        announcing.read(executor);
-        accusing.read(executor);
-        answers = new AnswerLog(boot.incarnation().records(), executor.sequence(), barrier);
+        faultReporter = new FaultReporter(config, io, order, validation, addresses);
+        versionAnnouncer.read(executor);
+        faultReporter.read(executor);
+        answers = new ReplayDivergenceCheck(boot.incarnation().records(), executor.sequence(), barrier);
         readTime();
         checkpoints = new CheckpointStates(config.transfer().chunkBytes());
         schedule = new CheckpointSchedule(config.order(), executor.pageBytes());
@@ -194,8 +194,8 @@ public final class ReplicaNode {
     /** Starts the replica. The shell calls this before any other event. */
     public void start(long atMicros) {
         nowMicros = clock.at(atMicros);
-        reconfiguring.read(executor);
-        reconfiguring.follow();
+        reconfigurations.read(executor);
+        reconfigurations.follow();
         performTransfer(transfer.use(executor.tiles(), nowMicros));
         if (!order.takesPart()) {
             performTransfer(transfer.start(nowMicros));
@@ -219,7 +219,7 @@ public final class ReplicaNode {
         nowMicros = clock.at(atMicros);
         if (message instanceof Message.Probe probe) {
             long syncMicros =
-                    isPaused() ? Message.Echo.PAUSED : order.syncTimes().ownMicros(nowMicros);
+                    isPaused() ? Message.Echo.PAUSED : order.fsyncLatencies().ownMicros(nowMicros);
             perform(new Effect.Send(from, new Message.Echo(probe.sentMicros(), syncMicros)));
             addresses.onProbe(from, nowMicros);
         }
@@ -227,7 +227,7 @@ public final class ReplicaNode {
             return Optional.of(Refusal.DISK_FULL);
         }
         if (message instanceof Message.Status status) {
-            reconfiguring.heardOf(from, status.membership(), nowMicros);
+            reconfigurations.heardOf(from, status.membership(), nowMicros);
         }
         handle(new Event.Received(from, message));
         return order.refusal();
@@ -237,7 +237,7 @@ public final class ReplicaNode {
     public void receive(int from, TransferMessage message, long atMicros) {
         nowMicros = clock.at(atMicros);
         if (!isPaused() && (!(message instanceof TransferMessage.FoundChunk) || hasSpaceForPages())) {
-            reconfiguring.receive(from, message, nowMicros);
+            reconfigurations.receive(from, message, nowMicros);
             performTransfer(transfer.received(from, message, nowMicros));
             run();
         }
@@ -246,8 +246,8 @@ public final class ReplicaNode {
     /** Takes a page of the configuration chain from any source. The bytes are verified here. */
     public void learn(ByteString links, long atMicros) {
         nowMicros = clock.at(atMicros);
-        reconfiguring.learn(links);
-        reconfiguring.follow();
+        reconfigurations.learn(links);
+        reconfigurations.follow();
     }
 
     /** All known configurations. The state may not have reached them yet. */
@@ -325,7 +325,7 @@ public final class ReplicaNode {
      */
     public void synced(long position, long tookMicros, long atMicros) {
         nowMicros = clock.at(atMicros);
-        order.syncTimes().onSynced(tookMicros);
+        order.fsyncLatencies().onSynced(tookMicros);
         performAll(barrier.synced(position));
         if (order.pendingEnvelopes() == 0) { // Otherwise each sync for a request would wait for a slice.
             log.filter(ReplicaLog::isSliceDue).ifPresent(ReplicaLog::writeSlice);
@@ -338,7 +338,7 @@ public final class ReplicaNode {
      */
     public void tick(long atMicros) {
         nowMicros = clock.at(atMicros);
-        order.syncTimes().setHistoryMicros(io.historySyncMicros());
+        order.fsyncLatencies().setHistoryMicros(io.historySyncMicros());
         if (isPaused()) {
             log.filter(any -> isHistoryStuck).ifPresent(ReplicaLog::dropRetained); // They may share a disk.
             isHistoryStuck = !io.writeHistory();
@@ -386,9 +386,9 @@ public final class ReplicaNode {
         long next = Longs.min(
                 reads.nextWakeMicros(nowMicros),
                 transfer.nextWakeMicros(),
-                reconfiguring.nextWakeMicros(),
-                announcing.nextWakeMicros(),
-                accusing.nextWakeMicros());
+                reconfigurations.nextWakeMicros(),
+                versionAnnouncer.nextWakeMicros(),
+                faultReporter.nextWakeMicros());
         return Math.min(order.nextWakeMicros(), checkpoints.isBusy() ? nowMicros : next);
     }
 
@@ -555,7 +555,7 @@ public final class ReplicaNode {
 
     /** Whether the group has its services, and has recorded which versions this replica can run. */
     public boolean isAnnounced() {
-        return announcing.isRecorded() && executor.hasServices();
+        return versionAnnouncer.isRecorded() && executor.hasServices();
     }
 
     /** The installed regency, as slot 0 of it. */
@@ -586,7 +586,7 @@ public final class ReplicaNode {
     private boolean isPaused() {
         return barrier.isStuck()
                 || isHistoryStuck
-                || order.syncTimes().pendingMicros(nowMicros)
+                || order.fsyncLatencies().pendingMicros(nowMicros)
                         > HUNG_TIMEOUTS * config.order().leaderTimeoutMicros();
     }
 
@@ -612,14 +612,14 @@ public final class ReplicaNode {
         for (Event next = events.poll(); next != null; next = events.poll()) {
             performAll(barrier.offer(order.step(next, nowMicros)));
         }
-        reconfiguring.follow();
+        reconfigurations.follow();
         if (!isPaused()) {
             order.roundTrips().takeProbe(nowMicros).ifPresent(this::broadcast);
         }
-        reconfiguring.endorse(executor, nowMicros);
+        reconfigurations.endorse(executor, nowMicros);
         if (!isReplaying()) {
-            announcing.announce(executor, nowMicros);
-            accusing.submit(executor, hasTiles(), nowMicros);
+            versionAnnouncer.announce(executor, nowMicros);
+            faultReporter.submit(executor, hasTiles(), nowMicros);
         }
         if (!order.takesPart()) {
             joinedAt = OptionalLong.empty();
@@ -630,8 +630,8 @@ public final class ReplicaNode {
     }
 
     private void syncIf(boolean isNeeded) {
-        if (isNeeded && !order.syncTimes().isSyncing()) {
-            order.syncTimes().onSyncBegun(nowMicros);
+        if (isNeeded && !order.fsyncLatencies().isSyncing()) {
+            order.fsyncLatencies().onSyncBegun(nowMicros);
             io.sync(barrier.beginSync());
         }
     }
@@ -643,7 +643,7 @@ public final class ReplicaNode {
     /** An {@link Effect.Append} never gets here, because the write barrier consumes it. */
     private void perform(Effect effect) {
         if (effect instanceof Effect.Send send) {
-            if (reconfiguring.peers().contains(send.to())) { // An old certificate may name a removed replica.
+            if (reconfigurations.peers().contains(send.to())) { // An old certificate may name a removed replica.
                 io.send(send.to(), send.message());
             }
         } else if (effect instanceof Effect.Broadcast broadcast) {
@@ -666,7 +666,7 @@ public final class ReplicaNode {
             onStable(stable.checkpoint());
         } else if (effect instanceof Effect.Report report) {
             io.report(report.evidence());
-            accusing.report(report.evidence());
+            faultReporter.report(report.evidence());
         } else {
             throw new IllegalArgumentException("unexpected effect: " + effect);
         }
@@ -703,7 +703,7 @@ public final class ReplicaNode {
     }
 
     private void broadcast(Message message) {
-        for (int to : reconfiguring.peers()) {
+        for (int to : reconfigurations.peers()) {
             if (order.isOfUse(message, to)) {
                 io.send(to, message);
             }
@@ -731,7 +731,7 @@ public final class ReplicaNode {
         long before = Rosters.newestId(executor);
         schedule.logged(effect.batch().bytes());
         Digest previousHead = executor.chainHead();
-        Execution execution = io.execute(batch, () -> apply(batch));
+        BatchOutcome execution = io.execute(batch, () -> apply(batch));
         answers.add(previousHead, execution, executor::services);
         Message.Decided decided = new Message.Decided(effect.decision(), effect.batch());
         if (log.isEmpty()) {
@@ -759,8 +759,8 @@ public final class ReplicaNode {
      * Executes a batch and freezes a checkpoint, if one is due. Both call the services, so both need the execution
      * stack.
      */
-    private Execution apply(DecidedBatch batch) {
-        Execution execution = executor.apply(batch);
+    private BatchOutcome apply(DecidedBatch batch) {
+        BatchOutcome execution = executor.apply(batch);
         schedule.flushed(executor.flushedBytes());
         if (schedule.isDue(batch.sequence(), executor::changedAt)) {
             schedule.taken(batch.sequence(), checkpoints.freeze(executor));
@@ -771,9 +771,9 @@ public final class ReplicaNode {
     }
 
     private void onStateChanged() {
-        reconfiguring.read(executor);
-        announcing.read(executor);
-        accusing.read(executor);
+        reconfigurations.read(executor);
+        versionAnnouncer.read(executor);
+        faultReporter.read(executor);
         readTime();
     }
 
@@ -820,7 +820,7 @@ public final class ReplicaNode {
 
     private void performTransfer(TransferEffect effect) {
         if (effect instanceof TransferEffect.Send send) {
-            if (reconfiguring.peers().contains(send.to())) {
+            if (reconfigurations.peers().contains(send.to())) {
                 io.send(send.to(), send.message());
             }
         } else if (effect instanceof TransferEffect.Show show) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.EnvelopeHeader;
 import org.kingcobra.bft.internal.message.LeaderHint;
@@ -33,7 +33,7 @@ public final class ReplyRouter {
     /** The links to the clients. */
     public interface Out {
         /** Sends an answer to its client, or an event to its subscribers. The first call of a supplier signs its batch. */
-        void answer(Execution.Answer answer, Supplier<SignedReply> reply);
+        void answer(BatchOutcome.Answer answer, Supplier<SignedReply> reply);
 
         void hint(ClientInstance client, LeaderHint hint);
     }
@@ -45,7 +45,7 @@ public final class ReplyRouter {
     private final Identity identity;
     private final Out out;
     private final LinkedHashMap<Digest, OpenRequest> requests = new LinkedHashMap<>();
-    private final KeptAnswers answers = new KeptAnswers();
+    private final ReplyCache answers = new ReplyCache();
     private LeaderHint current = LeaderHint.NONE;
 
     public ReplyRouter(int replica, Identity identity, Out out) {
@@ -82,7 +82,7 @@ public final class ReplyRouter {
             return false;
         }
         Digest digest = Digest.of(envelope);
-        Optional<KeptAnswers.Kept> kept = answers.take(digest);
+        Optional<ReplyCache.Kept> kept = answers.take(digest);
         if (kept.isPresent()) {
             out.answer(kept.get().answer(), kept.get().reply());
             return true;
@@ -113,13 +113,13 @@ public final class ReplyRouter {
      *
      * @param attestation the statement about the batch that this replica signs, once and only if somebody gets an answer
      */
-    public void onExecuted(DecidedBatch batch, Execution execution, ByteString attestation) {
+    public void onExecuted(DecidedBatch batch, BatchOutcome execution, ByteString attestation) {
         Supplier<ByteString> signature = Lazy.of(() -> SignedReplies.sign(identity, attestation));
         Map<ByteString, EnvelopeHeader> routed = routed(batch, execution);
-        List<KeptAnswers.Kept> kept = new ArrayList<>(routed.size());
+        List<ReplyCache.Kept> kept = new ArrayList<>(routed.size());
         for (int i = 0; i < execution.leaves().size(); i++) {
             int leaf = i;
-            Execution.Answer answer = execution.leaves().get(leaf);
+            BatchOutcome.Answer answer = execution.leaves().get(leaf);
             Supplier<SignedReply> reply = () -> SignedReplies.reply(execution, leaf, attestation, signature.get());
             EnvelopeHeader header = routed.get(answer.request());
             if (header == null) {
@@ -133,14 +133,14 @@ public final class ReplyRouter {
                 out.answer(answer, reply);
             }
             answers.acknowledge(routing.client(), header.floor());
-            kept.add(new KeptAnswers.Kept(answer, reply, routing.client(), header.lastOperation()));
+            kept.add(new ReplyCache.Kept(answer, reply, routing.client(), header.lastOperation()));
         }
         routed.keySet().forEach(digest -> requests.remove(new Digest(digest)));
         answers.add(execution, kept);
     }
 
     /** The batch's finished envelopes that went to the leader alone, by digest. */
-    private static Map<ByteString, EnvelopeHeader> routed(DecidedBatch batch, Execution execution) {
+    private static Map<ByteString, EnvelopeHeader> routed(DecidedBatch batch, BatchOutcome execution) {
         Map<ByteString, EnvelopeHeader> routed = new LinkedHashMap<>();
         for (int i = 0; i < batch.envelopes().size(); i++) {
             Digest digest = batch.digests().get(i);

@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.replica.Announcements.Announcement;
+import org.kingcobra.bft.internal.replica.HistoryAnnouncements.Announcement;
 import org.kingcobra.bft.internal.wire.BootRecord;
 import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
 import org.kingcobra.bft.internal.wire.FrameKind;
@@ -39,8 +39,9 @@ import org.kingcobra.bft.model.Identity;
  * deployment. A replica that trusted it blindly could contradict its own earlier votes.
  *
  * <p><b>Steps.</b> The replica compares its folder with what its peers report. From that it determines whether this is
- * its first boot ({@link BootPoll}), and which history it joins or bootstraps ({@link Founding}). It also detects an
- * outdated folder, and decides whether it must stop. {@code docs/explanation/network.md} lists the rules.
+ * its first boot ({@link FirstBootPoll}), and which history it joins or bootstraps ({@link BootstrapConsensus}). It
+ * also detects an outdated folder, and decides whether it must stop. {@code docs/explanation/network.md} lists the
+ * rules.
  *
  * <p><b>Threads.</b> This class is a deterministic state machine, and is not thread-safe. Events arrive as method
  * calls, and all output goes through {@link Io}.
@@ -122,8 +123,8 @@ public final class Startup {
 
     private final Settings self;
     private final Io io;
-    private final BootPoll poll;
-    private final Announcements announcements;
+    private final FirstBootPoll poll;
+    private final HistoryAnnouncements announcements;
 
     /** The present token of each voter of the genesis that has sent one. */
     private final Map<Integer, ByteString> tokens = new TreeMap<>();
@@ -134,7 +135,7 @@ public final class Startup {
     private final Set<Integer> linked = new TreeSet<>();
     private final Set<Integer> unanswered = new TreeSet<>();
     private BootRecord record;
-    private Optional<Founding> founding = Optional.empty();
+    private Optional<BootstrapConsensus> founding = Optional.empty();
 
     /** The time of the first event. The grace period begins there, and so after the replay of the log. */
     private OptionalLong beganMicros = OptionalLong.empty();
@@ -147,8 +148,8 @@ public final class Startup {
         this.self = self;
         this.record = record;
         this.io = io;
-        this.poll = new BootPoll(self.genesis().size(), record.getToken(), self::hasSigned);
-        this.announcements = new Announcements(io::reportForeign);
+        this.poll = new FirstBootPoll(self.genesis().size(), record.getToken(), self::hasSigned);
+        this.announcements = new HistoryAnnouncements(io::reportForeign);
         tokens.put(self.replicaId(), record.getToken());
     }
 
@@ -204,9 +205,12 @@ public final class Startup {
     /** An answer waits while the disk refuses the token. */
     private void answerTokens() {
         for (int peer : List.copyOf(unanswered)) {
-            if (tryStore(BootPoll.witnessed(record, peer, requireNonNull(tokens.get(peer))))) {
+            if (tryStore(FirstBootPoll.witnessed(record, peer, requireNonNull(tokens.get(peer))))) {
                 unanswered.remove(peer);
-                io.send(peer, FrameKind.WITNESS, BootPoll.answer(record, peer).toByteString());
+                io.send(
+                        peer,
+                        FrameKind.WITNESS,
+                        FirstBootPoll.answer(record, peer).toByteString());
             }
         }
     }
@@ -242,7 +246,7 @@ public final class Startup {
     /** A message of the founding. It counts only from a voter of the genesis, and only while this replica founds. */
     public void onFounding(int peer, ByteString bytes, long nowMicros) {
         if (founding.isPresent() && peer < self.genesis().size().n()) {
-            Founding running = founding.get();
+            BootstrapConsensus running = founding.get();
             MessageCodec.decode(bytes)
                     .ifPresentOrElse(
                             message -> running.handle(new Event.Received(peer, message), nowMicros),
@@ -320,7 +324,7 @@ public final class Startup {
             List<LogRecord> votes = record.getFoundingLogList().stream()
                     .flatMap(entry -> LogRecordCodec.decode(entry).stream())
                     .toList();
-            Founding begun = new Founding(
+            BootstrapConsensus begun = new BootstrapConsensus(
                     self.genesis(), self.identity(), self.timers(), votes, self.signatures(), new FoundingIo());
             founding = Optional.of(begun);
             tokens.forEach((replica, token) -> begun.token(replica, token, nowMicros));
@@ -427,7 +431,7 @@ public final class Startup {
     }
 
     /** A vote of the founding is on disk before it is sent. */
-    private final class FoundingIo implements Founding.Io {
+    private final class FoundingIo implements BootstrapConsensus.Io {
         @Override
         public void send(int to, Message message) {
             io.send(to, FrameKind.FOUNDING, MessageCodec.encode(message, FormatVersion.V1));

@@ -14,13 +14,13 @@ import org.kingcobra.bft.crypto.SignatureCheck;
 public abstract class ClientRuntime implements GroupAccess {
     private static final long TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    protected final Workers workers;
+    protected final ClientWorkers workers;
     protected final HeapShares heap;
 
     private final HeapShares.PayloadLimit payloadLimit;
     private final AtomicBoolean isTimerSet = new AtomicBoolean();
 
-    protected ClientRuntime(Workers workers, HeapShares heap, int envelopeBytesMax) {
+    protected ClientRuntime(ClientWorkers workers, HeapShares heap, int envelopeBytesMax) {
         this.workers = workers;
         this.heap = heap;
         this.payloadLimit = heap.payload(envelopeBytesMax);
@@ -44,7 +44,7 @@ public abstract class ClientRuntime implements GroupAccess {
     /** Lets each client resend and time out its operations. The timer repeats while one of them awaits anything. */
     protected void onTimer() {
         for (GroupClient client : openClients()) {
-            Workers.guarded(() -> {
+            ClientWorkers.guarded(() -> {
                 if (client.onTimer(System.nanoTime())) {
                     setTimer();
                 }

@@ -142,7 +142,7 @@ public final class EventBudget {
 
         private void drain() {
             for (Runnable delivery = next(); delivery != null; delivery = next()) {
-                Workers.guarded(delivery);
+                ClientWorkers.guarded(delivery);
                 var unused = Thread.interrupted(); // An interrupt concerns one call of the listener.
             }
         }

@@ -11,7 +11,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
@@ -138,7 +138,7 @@ public interface GroupAccess {
         void receive(int replica, SignedReply reply);
 
         /** Only clients get notices; subscriptions do not. */
-        default void notice(int replica, Notice notice) {}
+        default void notice(int replica, ReplicaNotice notice) {}
 
         /** A verdict or an answer for an envelope that this client has offered to relay. */
         default void relayed(int replica, LinkRelayReply reply) {}

@@ -59,14 +59,14 @@ public final class HandlerWatchdog implements HandlerObserver {
     /** Starts its thread, which runs until {@link #stop}. That thread also runs the given check once a second. */
     public synchronized void start(Runnable check) {
         left();
-        timer = Executors.newSingleThreadScheduledExecutor(Workers.named("watchdog-" + replicaId));
-        var unused = timer.scheduleWithFixedDelay(() -> Workers.guarded(this::onSecond), 1, 1, TimeUnit.SECONDS);
-        var unusedCheck = timer.scheduleWithFixedDelay(() -> Workers.guarded(check), 1, 1, TimeUnit.SECONDS);
+        timer = Executors.newSingleThreadScheduledExecutor(ClientWorkers.named("watchdog-" + replicaId));
+        var unused = timer.scheduleWithFixedDelay(() -> ClientWorkers.guarded(this::onSecond), 1, 1, TimeUnit.SECONDS);
+        var unusedCheck = timer.scheduleWithFixedDelay(() -> ClientWorkers.guarded(check), 1, 1, TimeUnit.SECONDS);
     }
 
     public synchronized void stop() {
         if (timer != null) {
-            Workers.end(timer);
+            ClientWorkers.end(timer);
         }
     }
 

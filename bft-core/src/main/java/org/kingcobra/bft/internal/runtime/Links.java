@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.runtime;
 import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -43,7 +43,7 @@ public interface Links {
     }
 
     /** An unsigned message of a replica to a client. */
-    default void notice(int from, Notice notice, Consumer<Notice> client) {
+    default void notice(int from, ReplicaNotice notice, Consumer<ReplicaNotice> client) {
         client.accept(notice);
     }
 

@@ -23,7 +23,7 @@ final class ReceiptRenewal {
         });
         Map<Integer, ByteString> signatures = new ConcurrentHashMap<>();
         for (int round = 0; round < ROUNDS; round++) {
-            long roundMillis = Math.max(0, TimeUnit.MICROSECONDS.toMillis(deadlineMicros - Workers.nowMicros()))
+            long roundMillis = Math.max(0, TimeUnit.MICROSECONDS.toMillis(deadlineMicros - ClientWorkers.nowMicros()))
                     / (ROUNDS - round);
             long pauseMillis = round == 0 ? 0 : Math.min(PAUSE_MILLIS, roundMillis / 2);
             Thread.sleep(pauseMillis);

@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.RelayedEnvelope;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.message.Body;
+import org.kingcobra.bft.internal.message.MessageBodyId;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
@@ -188,7 +188,7 @@ public final class Relay {
             long copiesBytes =
                     (long) io.configuration().size().n() * envelope.bytes().size();
             long roundMillis = options.retryInterval().toMillis()
-                    + TimeUnit.MICROSECONDS.toMillis(Body.transitMicros(copiesBytes));
+                    + TimeUnit.MICROSECONDS.toMillis(MessageBodyId.transitMicros(copiesBytes));
             while (left > 0 && state.receipt().isEmpty() && state.refusal().isEmpty()) {
                 round(Math.min(left, roundMillis));
                 left -= roundMillis;

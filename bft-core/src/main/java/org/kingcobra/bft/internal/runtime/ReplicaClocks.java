@@ -128,7 +128,7 @@ public final class ReplicaClocks {
     }
 
     /** Starts the timer, unless the clock is manual. It may block, because it reads the program's clock. */
-    public void runOn(Workers workers) {
+    public void runOn(ClientWorkers workers) {
         if (periodNanos > 0) {
             workers.every(
                     () -> onTimer(System.nanoTime()),

@@ -32,8 +32,8 @@ import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.Split;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.PartyTimeMeter;
 import org.kingcobra.bft.internal.execution.RequestMeter;
-import org.kingcobra.bft.internal.execution.ThreadTime;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -213,7 +213,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     /** A meter that reports to this monitor's listeners. */
-    RequestMeter requestMeter(ThreadTime clock) {
+    RequestMeter requestMeter(PartyTimeMeter clock) {
         return new RequestMeter(clock, listeners);
     }
 
@@ -586,7 +586,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             return; // It is still starting, and its state is that of an old checkpoint.
         }
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
-        isDiskSlow = order.hasSlowDisk(replicaId) && order.syncTimes().ownMicros(node.awakeMicros()) > SLOW_SYNC_MICROS;
+        isDiskSlow =
+                order.hasSlowDisk(replicaId) && order.fsyncLatencies().ownMicros(node.awakeMicros()) > SLOW_SYNC_MICROS;
         Health complete = node.hasTiles() && node.isAnnounced() ? Health.READY : Health.LAGGING;
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;

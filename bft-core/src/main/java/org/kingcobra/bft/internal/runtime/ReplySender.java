@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
@@ -81,7 +81,7 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     /** Whether the batch held a command of a client. The replicas' own commands, such as clock readings, do not count. */
-    public boolean answersClient(Execution execution) {
+    public boolean answersClient(BatchOutcome execution) {
         return execution.leaves().stream()
                 .anyMatch(answer -> answer.client()
                         .filter(client -> !isReplica(client.client()))
@@ -97,7 +97,7 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     /** Called on the replica's thread. */
-    public void send(DecidedBatch batch, Execution execution, BatchExecutor state) {
+    public void send(DecidedBatch batch, BatchOutcome execution, BatchExecutor state) {
         fanOut.beginBatch(RunningReplica.nowMicros());
         after = Optional.of(state);
         putOff = Optional.of(execution.waitingOn());
@@ -107,7 +107,7 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     @Override
-    public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
+    public void answer(BatchOutcome.Answer answer, Supplier<SignedReply> reply) {
         answer.client().map(clients::get).ifPresent(sink -> send(sink, reply.get()));
         // The router repeats kept answers of envelopes that went to the leader alone. No relay may get an old answer.
         for (ClientInstance relay :
@@ -125,7 +125,7 @@ public final class ReplySender implements ReplyRouter.Out {
 
     @Override
     public void hint(ClientInstance client, LeaderHint hint) {
-        Optional.ofNullable(clients.get(client)).ifPresent(sink -> notice(sink, new Notice.Leader(hint)));
+        Optional.ofNullable(clients.get(client)).ifPresent(sink -> notice(sink, new ReplicaNotice.Leader(hint)));
     }
 
     /** On an offer to relay an envelope: send the verdict, and keep an open offer. Called on the replica's thread. */
@@ -161,18 +161,19 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     private void busy(ByteString envelope, String reason) {
-        Notice.Busy.of(envelope, reason)
+        ReplicaNotice.Busy.of(envelope, reason)
                 .ifPresent(
                         busy -> Optional.ofNullable(clients.get(busy.client())).ifPresent(sink -> notice(sink, busy)));
     }
 
-    public void notice(ReplySink sink, Notice notice) {
+    public void notice(ReplySink sink, ReplicaNotice notice) {
         links.notice(replica, notice, received -> sink.notice(replica, received));
     }
 
     /** Tells a client that the envelope which it has repeated is spent. */
     void spent(SpentEnvelope envelope) {
-        Optional.ofNullable(clients.get(envelope.sender())).ifPresent(sink -> notice(sink, new Notice.Spent(envelope)));
+        Optional.ofNullable(clients.get(envelope.sender()))
+                .ifPresent(sink -> notice(sink, new ReplicaNotice.Spent(envelope)));
     }
 
     private void send(ReplySink sink, SignedReply reply) {

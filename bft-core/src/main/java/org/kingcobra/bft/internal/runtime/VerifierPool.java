@@ -41,7 +41,7 @@ final class VerifierPool implements CheckedEnvelopes.ParallelChecks {
 
     private VerifierPool(int count) {
         threads = new ThreadPoolExecutor(
-                count, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Workers.named("verifier"));
+                count, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ClientWorkers.named("verifier"));
         threads.prestartAllCoreThreads();
         LOG.debug("{} threads verify the signatures of clients", count);
     }
@@ -75,7 +75,7 @@ final class VerifierPool implements CheckedEnvelopes.ParallelChecks {
 
     void release() {
         if (wasLastUser(this)) {
-            Workers.end(threads);
+            ClientWorkers.end(threads);
         }
     }
 

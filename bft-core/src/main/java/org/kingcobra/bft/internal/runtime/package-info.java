@@ -4,7 +4,7 @@
  *
  * <p>Start reading at {@link RunningReplica}, whose thread takes inputs from an {@link Inbox} and passes them to the
  * replica's state machine. {@link GroupClient} guards the client's state machine with a lock, and adds futures and
- * timeouts. Application callbacks run on separate {@link Workers} threads, so a blocked callback cannot stall the
+ * timeouts. Application callbacks run on separate {@link ClientWorkers} threads, so a blocked callback cannot stall the
  * client.
  *
  * <p>Protocol decisions belong in the deterministic packages, where the simulator can test them. This package is

@@ -30,33 +30,35 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 
 /**
- * The window of each client instance, for exactly-once execution. It is not journaled: a refused operation stays
+ * The session of each client instance, for exactly-once execution. It is not journaled: a refused operation stays
  * executed.
  *
  * <ul>
- *   <li>A key has a limited number of windows. Its next instance evicts the key's instance that was idle for longest.
+ *   <li>A key has a limited number of sessions. Its next instance evicts the key's instance that was idle for longest.
  *       That raises the key's watermark, which binds no other key.
  *   <li>When the table is full, a new instance evicts the one that was idle for longest. That raises the watermark of
  *       all keys.
- *   <li>Numbers below a watermark have expired for instances without a window, so nothing is executed twice.
+ *   <li>Numbers below a watermark have expired for instances without a session, so nothing is executed twice.
  *   <li>The memory of one key is limited, and so is that of all keys. While results take more than half of it, the
- *       instance that was idle for longest loses its results. Otherwise a window without results is reduced to its
+ *       instance that was idle for longest loses its results. Otherwise a session without results is reduced to its
  *       floor.
  *   <li>Where the table or its memory is full, only the party that has the most of it loses anything. All keys without a party
  *       count as one.
  * </ul>
  */
 public final class ClientTable implements ReplicatedCollection {
-    /** Stands for all clients without a window. Their operations below its floor have expired. */
+    /** Stands for all clients without a session. Their operations below its floor have expired. */
     private static final ClientInstance ANYBODY =
             ClientInstance.sole(new ClientId(ByteString.copyFrom(new byte[ClientId.BYTES])));
 
-    private static final Comparator<ClientWindow> IDLE_FIRST = Comparator.comparingLong(ClientWindow::lastActive);
+    private static final Comparator<ClientSession> IDLE_FIRST = Comparator.comparingLong(ClientSession::lastActive);
 
-    /** The key of a window in the pages: its instance, and the sequence of its eviction, or 0 if it is in the table. */
-    private record WindowKey(ClientInstance owner, long sequence) implements Comparable<WindowKey> {
+    /**
+     * The key of a session in the pages: its instance, and the sequence of its eviction, or 0 if it is in the table.
+     */
+    private record SessionKey(ClientInstance owner, long sequence) implements Comparable<SessionKey> {
         @Override
-        public int compareTo(WindowKey other) {
+        public int compareTo(SessionKey other) {
             int byOwner = owner.compareTo(other.owner);
             return byOwner != 0 ? byOwner : Long.compare(sequence, other.sequence);
         }
@@ -66,26 +68,26 @@ public final class ClientTable implements ReplicatedCollection {
     private final Set<ClientId> replicas;
     private Predicate<ClientId> isMember = client -> false;
 
-    private final Map<ClientInstance, ClientWindow> windows = new LinkedHashMap<>();
+    private final Map<ClientInstance, ClientSession> sessions = new LinkedHashMap<>();
 
-    /** The same windows by key. The order of a list is not part of the state. */
-    private final Map<ClientId, List<ClientWindow>> byKey = new LinkedHashMap<>();
+    /** The same sessions by key. The order of a list is not part of the state. */
+    private final Map<ClientId, List<ClientSession>> byKey = new LinkedHashMap<>();
 
-    private ClientWindow anybody = new ClientWindow(ANYBODY, 1, 0, 0);
+    private ClientSession anybody = new ClientSession(ANYBODY, 1, 0, 0);
 
-    /** The windows that were evicted in the last W sequences, for {@link #wasSpentAfter}. */
-    private final TreeMap<WindowKey, ClientWindow> evicted = new TreeMap<>();
+    /** The sessions that were evicted in the last W sequences, for {@link #wasSpentAfter}. */
+    private final TreeMap<SessionKey, ClientSession> evicted = new TreeMap<>();
 
-    /** The windows of one party. */
+    /** The sessions of one party. */
     private static final class Holding {
-        /** The least recently used window comes first. Those of the founding replicas are left out. */
-        final Set<ClientWindow> windows = new LinkedHashSet<>();
+        /** The least recently used session comes first. Those of the founding replicas are left out. */
+        final Set<ClientSession> sessions = new LinkedHashSet<>();
 
-        /** The windows that hold results, by when they were last used. */
-        final TreeMap<Long, ClientWindow> withResults = new TreeMap<>();
+        /** The sessions that hold results, by when they were last used. */
+        final TreeMap<Long, ClientSession> withResults = new TreeMap<>();
 
-        /** The windows without results, likewise. */
-        final TreeMap<Long, ClientWindow> withoutResults = new TreeMap<>();
+        /** The sessions without results, likewise. */
+        final TreeMap<Long, ClientSession> withoutResults = new TreeMap<>();
 
         long bytes;
         long resultBytes;
@@ -93,10 +95,10 @@ public final class ClientTable implements ReplicatedCollection {
 
     private final TreeMap<String, Holding> byParty = new TreeMap<>();
 
-    /** The windows that have a history. The one whose history ends first comes first. */
-    private final LinkedHashMap<ClientInstance, ClientWindow> changing = new LinkedHashMap<>();
+    /** The sessions that have a history. The one whose history ends first comes first. */
+    private final LinkedHashMap<ClientInstance, ClientSession> changing = new LinkedHashMap<>();
 
-    private final EntryPages<WindowKey, ClientWindow> pages;
+    private final EntryPages<SessionKey, ClientSession> pages;
     private long bytes;
 
     private long opened;
@@ -112,7 +114,7 @@ public final class ClientTable implements ReplicatedCollection {
         this.pages = new EntryPages<>(new Contents(), rules.pageBytes());
         changed(ANYBODY);
         for (ClientId replica : replicas) {
-            add(new ClientWindow(ClientInstance.sole(replica), 1, 0, 0));
+            add(new ClientSession(ClientInstance.sole(replica), 1, 0, 0));
             changed(ClientInstance.sole(replica));
         }
     }
@@ -127,7 +129,7 @@ public final class ClientTable implements ReplicatedCollection {
     /** Before the first batch: no client may use a number up to this one. */
     public void expireUpTo(long number) {
         changing(anybody);
-        anybody = new ClientWindow(ANYBODY, number + 1, 0, 0);
+        anybody = new ClientSession(ANYBODY, number + 1, 0, 0);
     }
 
     /** Attributes all further changes to this batch. */
@@ -139,7 +141,7 @@ public final class ClientTable implements ReplicatedCollection {
         }
         anybody.changesAt(batch, rules.window());
         if (!evicted.isEmpty()) {
-            List<WindowKey> past = evicted.keySet().stream()
+            List<SessionKey> past = evicted.keySet().stream()
                     .filter(key -> key.sequence() <= upTo)
                     .toList();
             past.forEach(evicted::remove);
@@ -148,14 +150,14 @@ public final class ClientTable implements ReplicatedCollection {
         forgetHistories(upTo);
     }
 
-    /** Must be called before a window changes. */
-    private void changing(ClientWindow window) {
-        window.changing();
-        changed(window.owner());
+    /** Must be called before a session changes. */
+    private void changing(ClientSession session) {
+        session.changing();
+        changed(session.owner());
     }
 
     private void changed(ClientInstance owner) {
-        pages.changed(new WindowKey(owner, 0));
+        pages.changed(new SessionKey(owner, 0));
     }
 
     /**
@@ -163,10 +165,10 @@ public final class ClientTable implements ReplicatedCollection {
      * residue.
      */
     private void forgetHistories(long upTo) {
-        Iterator<ClientWindow> oldest = changing.values().iterator();
+        Iterator<ClientSession> oldest = changing.values().iterator();
         boolean isOver = true;
         while (isOver && oldest.hasNext()) {
-            ClientWindow next = oldest.next();
+            ClientSession next = oldest.next();
             isOver = next.history().newest() <= upTo;
             if (isOver) {
                 oldest.remove();
@@ -176,22 +178,22 @@ public final class ClientTable implements ReplicatedCollection {
         }
     }
 
-    private void keepHistory(ClientWindow changedNow) {
+    private void keepHistory(ClientSession changedNow) {
         if (changedNow.history().newest() == sequence && !changedNow.history().isEmpty()) {
             changing.remove(changedNow.owner());
             changing.put(changedNow.owner(), changedNow);
         }
     }
 
-    /** The instance's window, to be changed and then {@link #close closed}. */
-    public ClientWindow open(ClientInstance owner, String party) {
-        ClientWindow found = windows.get(owner);
+    /** The instance's session, to be changed and then {@link #close closed}. */
+    public ClientSession open(ClientInstance owner, String party) {
+        ClientSession found = sessions.get(owner);
         if (found == null) {
             long floor = watermark(owner.client()); // Its own earlier numbers are below.
-            found = new ClientWindow(owner, party, floor, sequence, evictFor(owner.client()));
+            found = new ClientSession(owner, party, floor, sequence, evictFor(owner.client()));
             add(found);
         } else {
-            Set<ClientWindow> byUse = holdingOf(found).windows;
+            Set<ClientSession> byUse = holdingOf(found).sessions;
             if (byUse.remove(found)) {
                 byUse.add(found);
             }
@@ -203,37 +205,38 @@ public final class ClientTable implements ReplicatedCollection {
         return found;
     }
 
-    private Holding holdingOf(ClientWindow window) {
-        return byParty.computeIfAbsent(window.party(), unused -> new Holding());
+    private Holding holdingOf(ClientSession session) {
+        return byParty.computeIfAbsent(session.party(), unused -> new Holding());
     }
 
-    private void add(ClientWindow window) {
-        if (!replicas.contains(window.owner().client())) {
-            holdingOf(window).windows.add(window);
+    private void add(ClientSession session) {
+        if (!replicas.contains(session.owner().client())) {
+            holdingOf(session).sessions.add(session);
         }
-        windows.put(window.owner(), window);
-        byKey.computeIfAbsent(window.owner().client(), unused -> new ArrayList<>(1))
-                .add(window);
+        sessions.put(session.owner(), session);
+        byKey.computeIfAbsent(session.owner().client(), unused -> new ArrayList<>(1))
+                .add(session);
     }
 
-    private List<ClientWindow> windowsOf(ClientId key) {
+    private List<ClientSession> sessionsOf(ClientId key) {
         return byKey.getOrDefault(key, List.of());
     }
 
     /**
-     * Evicts a window if the key or the table is at its limit. Returns the watermark that the new window inherits, or
+     * Evicts a session if the key or the table is at its limit. Returns the watermark that the new session inherits, or
      * 0.
      */
     private long evictFor(ClientId key) {
-        if (windowsOf(key).size() >= rules.instancesMax()) {
-            return drop(Collections.min(windowsOf(key), IDLE_FIRST));
+        if (sessionsOf(key).size() >= rules.instancesMax()) {
+            return drop(Collections.min(sessionsOf(key), IDLE_FIRST));
         }
-        if (windows.size() >= rules.clientsMax() + replicas.size()) {
+        if (sessions.size() >= rules.clientsMax() + replicas.size()) {
             byParty.values().stream()
-                    .sorted(Comparator.comparingInt(holding -> -holding.windows.size()))
+                    .sorted(Comparator.comparingInt(holding -> -holding.sessions.size()))
                     .flatMap(
-                            holding -> holding.windows.stream()
-                                    .filter(window -> !isReplica(window.owner().client()))
+                            holding -> holding.sessions.stream()
+                                    .filter(session ->
+                                            !isReplica(session.owner().client()))
                                     .findFirst()
                                     .stream())
                     .findFirst()
@@ -242,16 +245,16 @@ public final class ClientTable implements ReplicatedCollection {
         return 0;
     }
 
-    private void dropForAnybody(ClientWindow idle) {
+    private void dropForAnybody(ClientSession idle) {
         changing(anybody);
         anybody.raiseFloor(drop(idle));
     }
 
-    /** Returns the watermark that must stand in for the window from now on. */
-    private long drop(ClientWindow idle) {
-        windows.remove(idle.owner());
-        holdingOf(idle).windows.remove(idle);
-        List<ClientWindow> ofKey = windowsOf(idle.owner().client());
+    /** Returns the watermark that must stand in for the session from now on. */
+    private long drop(ClientSession idle) {
+        sessions.remove(idle.owner());
+        holdingOf(idle).sessions.remove(idle);
+        List<ClientSession> ofKey = sessionsOf(idle.owner().client());
         ofKey.remove(idle);
         if (ofKey.isEmpty()) {
             byKey.remove(idle.owner().client());
@@ -261,18 +264,18 @@ public final class ClientTable implements ReplicatedCollection {
         leave(idle);
         if (idle.openedAt() < sequence) {
             idle.forgetEverything(sequence, rules.window());
-            WindowKey key = new WindowKey(idle.owner(), sequence);
+            SessionKey key = new SessionKey(idle.owner(), sequence);
             evicted.put(key, idle);
             pages.changed(key);
         }
         return idle.watermarkWhenDropped();
     }
 
-    public void close(ClientWindow changedWindow) {
-        enter(changedWindow);
-        keepHistory(changedWindow);
-        List<ClientWindow> ofKey = windowsOf(changedWindow.owner().client());
-        while (sum(ofKey, ClientWindow::bytes) > Limits.REMEMBERED_BYTES_PER_KEY) {
+    public void close(ClientSession changedSession) {
+        enter(changedSession);
+        keepHistory(changedSession);
+        List<ClientSession> ofKey = sessionsOf(changedSession.owner().client());
+        while (sum(ofKey, ClientSession::bytes) > Limits.REMEMBERED_BYTES_PER_KEY) {
             freeMemoryOf(ofKey);
         }
         while (bytes > rules.rememberedBytesMax()) {
@@ -294,26 +297,26 @@ public final class ClientTable implements ReplicatedCollection {
                 .getValue());
     }
 
-    /** The same rule within the windows of one key. */
-    private void freeMemoryOf(List<ClientWindow> ofKey) {
-        boolean dropsResults = sum(ofKey, ClientWindow::resultBytes) > Limits.REMEMBERED_BYTES_PER_KEY / 2
-                || ofKey.stream().noneMatch(window -> window.bytes() > 0 && window.resultBytes() == 0);
+    /** The same rule within the sessions of one key. */
+    private void freeMemoryOf(List<ClientSession> ofKey) {
+        boolean dropsResults = sum(ofKey, ClientSession::resultBytes) > Limits.REMEMBERED_BYTES_PER_KEY / 2
+                || ofKey.stream().noneMatch(session -> session.bytes() > 0 && session.resultBytes() == 0);
         shrink(ofKey.stream()
-                .filter(window -> window.bytes() > 0 && (window.resultBytes() > 0) == dropsResults)
+                .filter(session -> session.bytes() > 0 && (session.resultBytes() > 0) == dropsResults)
                 .min(IDLE_FIRST)
                 .orElseThrow());
     }
 
-    private static long sum(List<ClientWindow> some, ToLongFunction<ClientWindow> bytesOf) {
+    private static long sum(List<ClientSession> some, ToLongFunction<ClientSession> bytesOf) {
         long sum = 0;
-        for (ClientWindow window : some) {
-            sum += bytesOf.applyAsLong(window);
+        for (ClientSession session : some) {
+            sum += bytesOf.applyAsLong(session);
         }
         return sum;
     }
 
-    /** A window loses its results. A window without results loses everything but a floor. */
-    private void shrink(ClientWindow idle) {
+    /** A session loses its results. A session without results loses everything but a floor. */
+    private void shrink(ClientSession idle) {
         leave(idle);
         changing(idle);
         if (idle.resultBytes() > 0) {
@@ -325,19 +328,19 @@ public final class ClientTable implements ReplicatedCollection {
         keepHistory(idle);
     }
 
-    /** For an erasure: all windows lose the results of this batch and the earlier ones. */
+    /** For an erasure: all sessions lose the results of this batch and the earlier ones. */
     public void forgetResultsUpTo(long batch) {
-        for (ClientWindow window : windows.values()) {
-            if (window.resultBytes() > 0) {
-                leave(window);
-                changing(window);
-                window.forgetResultsUpTo(batch);
-                enter(window);
+        for (ClientSession session : sessions.values()) {
+            if (session.resultBytes() > 0) {
+                leave(session);
+                changing(session);
+                session.forgetResultsUpTo(batch);
+                enter(session);
             }
         }
     }
 
-    private void enter(ClientWindow closed) {
+    private void enter(ClientSession closed) {
         bytes += closed.bytes();
         Holding holding = holdingOf(closed);
         holding.bytes += closed.bytes();
@@ -347,7 +350,7 @@ public final class ClientTable implements ReplicatedCollection {
         }
     }
 
-    private void leave(ClientWindow changing) {
+    private void leave(ClientSession changing) {
         bytes -= changing.bytes();
         Holding holding = holdingOf(changing);
         holding.bytes -= changing.bytes();
@@ -356,43 +359,43 @@ public final class ClientTable implements ReplicatedCollection {
         holding.withoutResults.remove(changing.lastActive());
     }
 
-    /** Numbers below this have expired for the key's instances without a window. */
+    /** Numbers below this have expired for the key's instances without a session. */
     private long watermark(ClientId key) {
         long watermark = anybody.floor();
-        for (ClientWindow window : windowsOf(key)) {
-            watermark = Math.max(watermark, window.keyWatermark());
+        for (ClientSession session : sessionsOf(key)) {
+            watermark = Math.max(watermark, session.keyWatermark());
         }
         return watermark;
     }
 
-    /** The instance's window, or an empty one at its key's watermark. It must not be changed. */
-    private ClientWindow window(ClientInstance owner) {
-        ClientWindow own = windows.get(owner);
-        return own != null ? own : new ClientWindow(owner, watermark(owner.client()), sequence, 0);
+    /** The instance's session, or an empty one at its key's watermark. It must not be changed. */
+    private ClientSession session(ClientInstance owner) {
+        ClientSession own = sessions.get(owner);
+        return own != null ? own : new ClientSession(owner, watermark(owner.client()), sequence, 0);
     }
 
     /** Whether every operation of the envelope was executed or has expired. */
     public boolean isSpent(Envelope envelope) {
-        return window(envelope.sender()).isSpent(envelope.firstOperation(), envelope.end());
+        return session(envelope.sender()).isSpent(envelope.firstOperation(), envelope.end());
     }
 
     public boolean isSpent(ClientInstance sender, long operation) {
-        return window(sender).isSpent(operation, operation + 1);
+        return session(sender).isSpent(operation, operation + 1);
     }
 
-    /** Whether the envelope is spent and its instance has no window. */
-    public boolean hasExpiredWithoutWindow(Envelope envelope) {
-        return !windows.containsKey(envelope.sender()) && isSpent(envelope);
+    /** Whether the envelope is spent and its instance has no session. */
+    public boolean hasExpiredWithoutSession(Envelope envelope) {
+        return !sessions.containsKey(envelope.sender()) && isSpent(envelope);
     }
 
     /** As {@link #isSpent}, after an earlier batch, at most a window ago. */
     public boolean wasSpentAfter(long batch, Envelope envelope) {
-        ClientWindow now = windows.get(envelope.sender());
+        ClientSession now = sessions.get(envelope.sender());
         if (now != null && now.openedAt() <= batch) {
             return now.wasSpentAfter(batch, envelope.firstOperation(), envelope.end());
         }
         long watermark = anybody.history().floorAfter(batch, anybody.floor());
-        for (ClientWindow then : windowsAfter(batch, envelope.client())) {
+        for (ClientSession then : sessionsAfter(batch, envelope.client())) {
             if (then.owner().equals(envelope.sender())) {
                 return then.wasSpentAfter(batch, envelope.firstOperation(), envelope.end());
             }
@@ -401,18 +404,18 @@ public final class ClientTable implements ReplicatedCollection {
         return envelope.end() <= watermark;
     }
 
-    /** The windows that a key had after a batch. */
-    private List<ClientWindow> windowsAfter(long batch, ClientId key) {
-        List<ClientWindow> then = new ArrayList<>(windowsOf(key));
+    /** The sessions that a key had after a batch. */
+    private List<ClientSession> sessionsAfter(long batch, ClientId key) {
+        List<ClientSession> then = new ArrayList<>(sessionsOf(key));
         evicted.subMap(
-                        new WindowKey(new ClientInstance(key, Long.MIN_VALUE), 0),
-                        new WindowKey(new ClientInstance(key, Long.MAX_VALUE), Long.MAX_VALUE))
-                .forEach((eviction, window) -> {
+                        new SessionKey(new ClientInstance(key, Long.MIN_VALUE), 0),
+                        new SessionKey(new ClientInstance(key, Long.MAX_VALUE), Long.MAX_VALUE))
+                .forEach((eviction, session) -> {
                     if (eviction.sequence() > batch) {
-                        then.add(window);
+                        then.add(session);
                     }
                 });
-        then.removeIf(window -> window.openedAt() > batch);
+        then.removeIf(session -> session.openedAt() > batch);
         return then;
     }
 
@@ -426,15 +429,15 @@ public final class ClientTable implements ReplicatedCollection {
      * does not fit into an answer, all are AHEAD.
      */
     public List<Reply> recall(ClientInstance owner, long first, int count) {
-        ClientWindow window = window(owner);
+        ClientSession session = session(owner);
         List<Reply> replies = new ArrayList<>(count);
         long answerBytes = 0;
         for (long number = first; number < first + count && answerBytes < Limits.ENVELOPE_RESULT_BYTES_MAX; number++) {
-            Optional<ExecutedRun> run = window.find(number);
-            if (number >= window.floor() && run.isEmpty()) {
+            Optional<ExecutedRun> run = session.find(number);
+            if (number >= session.floor() && run.isEmpty()) {
                 break;
             }
-            Reply reply = number < window.floor()
+            Reply reply = number < session.floor()
                     ? Reply.refused(CoreStatus.EXPIRED)
                     : run.orElseThrow().reply(number);
             answerBytes += reply.result().size();
@@ -446,28 +449,28 @@ public final class ClientTable implements ReplicatedCollection {
 
     /** The lowest operation number of an instance above all that were executed or have expired. */
     public long firstFree(ClientInstance owner) {
-        return window(owner).firstFree();
+        return session(owner).firstFree();
     }
 
     /** As {@link #firstFree}, for all instances of a key, and for a new one. */
     public long firstFreeOfKey(ClientId key) {
         long free = watermark(key);
-        for (ClientWindow window : windowsOf(key)) {
-            free = Math.max(free, window.firstFree());
+        for (ClientSession session : sessionsOf(key)) {
+            free = Math.max(free, session.firstFree());
         }
         return free;
     }
 
     /** The lowest operation number of an instance that has not expired. */
     public long floor(ClientInstance owner) {
-        return window(owner).floor();
+        return session(owner).floor();
     }
 
     private boolean isReplica(ClientId client) {
         return replicas.contains(client) || isMember.test(client);
     }
 
-    /** The memory that all windows take. */
+    /** The memory that all sessions take. */
     long bytes() {
         return bytes;
     }
@@ -477,27 +480,27 @@ public final class ClientTable implements ReplicatedCollection {
         return pages.all();
     }
 
-    /** The windows, as the pages read them. */
-    private final class Contents implements EntryPages.Entries<WindowKey, ClientWindow> {
+    /** The sessions, as the pages read them. */
+    private final class Contents implements EntryPages.Entries<SessionKey, ClientSession> {
         @Override
-        public ByteString encodeKey(WindowKey window) {
-            ByteString key = window.owner().client().key().concat(Codec.LONG.encode(window.sequence()));
-            return window.owner().id() == 0
+        public ByteString encodeKey(SessionKey session) {
+            ByteString key = session.owner().client().key().concat(Codec.LONG.encode(session.sequence()));
+            return session.owner().id() == 0
                     ? key
-                    : key.concat(Codec.LONG.encode(window.owner().id()));
+                    : key.concat(Codec.LONG.encode(session.owner().id()));
         }
 
         @Override
-        public @Nullable ClientWindow get(WindowKey key) {
+        public @Nullable ClientSession get(SessionKey key) {
             if (key.sequence() > 0) {
                 return evicted.get(key);
             }
-            return key.owner().equals(ANYBODY) ? anybody : windows.get(key.owner());
+            return key.owner().equals(ANYBODY) ? anybody : sessions.get(key.owner());
         }
 
         @Override
-        public EntryPages.EncodedEntry encode(WindowKey key, ClientWindow window) {
-            return new EntryPages.EncodedEntry(ByteString.EMPTY, WindowCodec.encode(window, key.sequence()));
+        public EntryPages.EncodedEntry encode(SessionKey key, ClientSession session) {
+            return new EntryPages.EncodedEntry(ByteString.EMPTY, SessionCodec.encode(session, key.sequence()));
         }
 
         @Override
@@ -506,14 +509,14 @@ public final class ClientTable implements ReplicatedCollection {
         }
 
         @Override
-        public void placed(ClientWindow window, Page page) {
-            window.placedIn(page);
+        public void placed(ClientSession session, Page page) {
+            session.placedIn(page);
         }
     }
 
     @Override
     public void restore(List<Page> given) throws MalformedStateException {
-        windows.clear();
+        sessions.clear();
         byKey.clear();
         evicted.clear();
         byParty.clear();
@@ -522,19 +525,19 @@ public final class ClientTable implements ReplicatedCollection {
         bytes = 0;
 
         opened = 0;
-        List<ClientWindow> placed = new ArrayList<>();
-        for (WindowCodec.Stored stored : decode(given)) {
+        List<ClientSession> placed = new ArrayList<>();
+        for (SessionCodec.Stored stored : decode(given)) {
             if (stored.forgottenAt() > 0) {
-                evicted.put(new WindowKey(stored.window().owner(), stored.forgottenAt()), stored.window());
-            } else if (stored.window().owner().equals(ANYBODY)) {
-                anybody = stored.window();
+                evicted.put(new SessionKey(stored.session().owner(), stored.forgottenAt()), stored.session());
+            } else if (stored.session().owner().equals(ANYBODY)) {
+                anybody = stored.session();
             } else {
-                placed.add(stored.window());
+                placed.add(stored.session());
             }
         }
         placed.sort(IDLE_FIRST);
-        for (ClientWindow restored : placed) {
-            if (windows.containsKey(restored.owner())) {
+        for (ClientSession restored : placed) {
+            if (sessions.containsKey(restored.owner())) {
                 throw new MalformedStateException("expected each instance once, got " + restored.owner() + " twice");
             }
             add(restored);
@@ -543,21 +546,21 @@ public final class ClientTable implements ReplicatedCollection {
         }
         // This comes last, because the pages drop changed keys that have no entry.
         changed(ANYBODY);
-        windows.keySet().forEach(this::changed);
+        sessions.keySet().forEach(this::changed);
         evicted.keySet().forEach(pages::changed);
-        windows.values().stream()
+        sessions.values().stream()
                 .filter(restored -> !restored.history().isEmpty())
                 .sorted(Comparator.comparingLong(restored -> restored.history().newest()))
                 .forEach(restored -> changing.put(restored.owner(), restored));
     }
 
-    private static List<WindowCodec.Stored> decode(List<Page> pages) throws MalformedStateException {
-        List<WindowCodec.Stored> windows = new ArrayList<>();
+    private static List<SessionCodec.Stored> decode(List<Page> pages) throws MalformedStateException {
+        List<SessionCodec.Stored> sessions = new ArrayList<>();
         for (Page page : pages) {
             for (EntryPages.EncodedEntry entry : EntryPages.decode(page)) {
-                windows.add(WindowCodec.decode(entry.value()));
+                sessions.add(SessionCodec.decode(entry.value()));
             }
         }
-        return windows;
+        return sessions;
     }
 }

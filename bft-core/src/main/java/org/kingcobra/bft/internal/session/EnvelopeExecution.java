@@ -13,7 +13,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 /**
  * Executes the operations of one envelope in order, each at most once (rule 16). An operation is below the floor,
  * conflicts with another under its number, is a repeat, or is new. {@code EnvelopeCheck} has refused numbers beyond the
- * window. After the first operation that is AHEAD, all others are AHEAD too.
+ * session. After the first operation that is AHEAD, all others are AHEAD too.
  */
 public final class EnvelopeExecution {
     /**
@@ -22,7 +22,7 @@ public final class EnvelopeExecution {
     public static final Reply PUT_OFF = Reply.refused(CoreStatus.AHEAD);
 
     private final Envelope envelope;
-    private final ClientWindow window;
+    private final ClientSession session;
     private final IntFunction<Reply> operations;
     private final List<Reply> replies;
     private Optional<ExecutedRun> run = Optional.empty();
@@ -33,10 +33,10 @@ public final class EnvelopeExecution {
     private long resultBytes;
 
     /** @param operations executes the operation at an index of the envelope */
-    public EnvelopeExecution(Envelope envelope, ClientWindow window, IntFunction<Reply> operations) {
+    public EnvelopeExecution(Envelope envelope, ClientSession session, IntFunction<Reply> operations) {
         this.envelope = envelope;
-        this.window = window;
-        this.firstFree = window.firstFree();
+        this.session = session;
+        this.firstFree = session.firstFree();
         this.operations = operations;
         this.replies = new ArrayList<>(envelope.operations().size());
     }
@@ -61,12 +61,12 @@ public final class EnvelopeExecution {
 
     private Reply reply(int index) {
         long number = envelope.firstOperation() + index;
-        if (number < window.floor()) {
+        if (number < session.floor()) {
             repeats++;
             return Reply.refused(CoreStatus.EXPIRED);
         }
         long fingerprint = envelope.fingerprint(index);
-        Optional<ExecutedRun> earlier = number < firstFree ? window.find(number) : Optional.empty();
+        Optional<ExecutedRun> earlier = number < firstFree ? session.find(number) : Optional.empty();
         if (earlier.isPresent()) {
             repeats++;
             endRun();
@@ -130,7 +130,7 @@ public final class EnvelopeExecution {
     }
 
     private void endRun() {
-        run.ifPresent(window::remember);
+        run.ifPresent(session::remember);
         run = Optional.empty();
     }
 }

@@ -11,13 +11,13 @@ public final class ReadResults {
     private ReadResults() {}
 
     public static ByteString encode(Reply reply) {
-        return WindowCodec.encode(reply).toByteString();
+        return SessionCodec.encode(reply).toByteString();
     }
 
     /** Empty if the bytes are no answer. */
     public static Optional<Reply> decode(ByteString bytes) {
         try {
-            return Optional.of(WindowCodec.decode(OperationResult.parseFrom(bytes)));
+            return Optional.of(SessionCodec.decode(OperationResult.parseFrom(bytes)));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }

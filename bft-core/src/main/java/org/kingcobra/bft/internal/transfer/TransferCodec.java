@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.MessageLimits;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.AskChunkProto;
 import org.kingcobra.bft.internal.wire.FoundChunkProto;
 import org.kingcobra.bft.internal.wire.FoundFileProto;
@@ -67,7 +67,8 @@ public final class TransferCodec {
             // Only a certificate and a manifest have many fields, and those of a manifest are digests.
             int fieldsMax =
                     MessageLimits.CERTIFICATE_FIELDS_MAX + Math.min(bytes.size() / Digest.BYTES, Manifest.DIGESTS_MAX);
-            return Optional.of(decode(Wire.parse(TransferMessageProto.getDefaultInstance(), bytes, fieldsMax)));
+            return Optional.of(
+                    decode(BoundedProtoParser.parse(TransferMessageProto.getDefaultInstance(), bytes, fieldsMax)));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty(); // The caller reports it as malformed.
         }

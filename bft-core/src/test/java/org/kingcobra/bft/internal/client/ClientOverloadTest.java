@@ -53,7 +53,7 @@ class ClientOverloadTest {
 
     private void busy(int replicas, long first) {
         for (int replica = 0; replica < replicas; replica++) {
-            core.receive(replica, new Notice.Busy(core.instance(), first, "queued"), nowMicros);
+            core.receive(replica, new ReplicaNotice.Busy(core.instance(), first, "queued"), nowMicros);
         }
     }
 

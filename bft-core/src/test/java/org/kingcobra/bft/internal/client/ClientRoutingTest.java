@@ -112,7 +112,7 @@ class ClientRoutingTest {
     }
 
     private void hint(int replica, long regency, int leader) {
-        core.receive(replica, new Notice.Leader(new LeaderHint(0, regency, leader)), nowMicros);
+        core.receive(replica, new ReplicaNotice.Leader(new LeaderHint(0, regency, leader)), nowMicros);
     }
 
     private void take() {
@@ -400,7 +400,7 @@ class ClientRoutingTest {
     void theLeadersBusySendsToAll() {
         Sent sent = send();
 
-        core.receive(0, new Notice.Busy(core.instance(), sent.number, "full"), nowMicros);
+        core.receive(0, new ReplicaNotice.Busy(core.instance(), sent.number, "full"), nowMicros);
 
         assertEquals(ALL, asked());
     }
@@ -448,10 +448,10 @@ class ClientRoutingTest {
     @Test
     void aClientSparesAReplicaThatIsCatchingUpButNeverMoreThanF() {
         int large = 2 * Routing.OPERATION_BYTES_MAX;
-        core.receive(3, new Notice.Busy(core.instance(), 1, Admission.CATCHING_UP), nowMicros);
+        core.receive(3, new ReplicaNotice.Busy(core.instance(), 1, Admission.CATCHING_UP), nowMicros);
         send(large);
         assertEquals(List.of(0, 1, 2), lastRecipients());
-        core.receive(2, new Notice.Busy(core.instance(), 1, Admission.CATCHING_UP), nowMicros + 1);
+        core.receive(2, new ReplicaNotice.Busy(core.instance(), 1, Admission.CATCHING_UP), nowMicros + 1);
         send(large);
         assertEquals(List.of(), lastRecipients());
         nowMicros += ReplicaChoice.SPARED_MICROS;

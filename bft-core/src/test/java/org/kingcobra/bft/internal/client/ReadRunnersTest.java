@@ -38,7 +38,7 @@ class ReadRunnersTest {
     private static final int ODD = 3;
     private static final ReadMark MARK = new ReadMark(0, 5, 5);
 
-    private record Arrival(long micros, int replica, Notice notice) {}
+    private record Arrival(long micros, int replica, ReplicaNotice notice) {}
 
     private final FakeClientIo io = new FakeClientIo();
     private final ClientCore<String> core = new ClientCore<>(
@@ -63,8 +63,8 @@ class ReadRunnersTest {
         ReadResponse response = read.query().isPresent()
                 ? ReadResponse.of(mark, ReadResults.encode(Reply.done(result)))
                 : ReadResponse.markOnly(mark);
-        arrivals.add(
-                new Arrival(nowMicros + afterMicros, read.replica(), new Notice.ReadReply(read.number(), response)));
+        arrivals.add(new Arrival(
+                nowMicros + afterMicros, read.replica(), new ReplicaNotice.ReadReply(read.number(), response)));
     }
 
     /** Returns the time that the reads have taken. None may be ordered. */
@@ -143,7 +143,7 @@ class ReadRunnersTest {
     }
 
     private void reportCatchingUp(int replica) {
-        core.receive(replica, new Notice.Busy(core.instance(), 1, Admission.CATCHING_UP), nowMicros);
+        core.receive(replica, new ReplicaNotice.Busy(core.instance(), 1, Admission.CATCHING_UP), nowMicros);
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.wire.Attestation;
@@ -43,12 +43,12 @@ public final class Replies {
 
     /** As {@link #signed(int, long, ByteString...)}, one of the leaves. */
     public static SignedReply signed(int replica, long sequence, int leaf, ByteString... leaves) {
-        List<Execution.Answer> answers = List.of(leaves).stream()
-                .map(each -> new Execution.Answer(Optional.empty(), Optional.empty(), each))
+        List<BatchOutcome.Answer> answers = List.of(leaves).stream()
+                .map(each -> new BatchOutcome.Answer(Optional.empty(), Optional.empty(), each))
                 .toList();
         Digest head = Digest.hasher().add(sequence).digest();
-        Execution execution =
-                new Execution(sequence, head, answers, Execution.tree(GENESIS.groupId(), sequence, answers));
+        BatchOutcome execution =
+                new BatchOutcome(sequence, head, answers, BatchOutcome.tree(GENESIS.groupId(), sequence, answers));
         ByteString attestation = SignedReplies.attestation(GENESIS, replica, execution);
         return SignedReplies.reply(
                 execution, leaf, attestation, SignedReplies.sign(REPLICAS.get(replica), attestation));

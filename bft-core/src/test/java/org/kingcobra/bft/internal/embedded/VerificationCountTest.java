@@ -69,7 +69,7 @@ class VerificationCountTest {
     void aSharedVerdictHoldsForItsOwnKeyMessageAndSignatureOnly() {
         ClientId alice = Identities.wellKnown("alice").id();
         List<String> asked = new ArrayList<>();
-        SharedVerdicts verdicts = new SharedVerdicts((signer, message, signature) -> {
+        SharedSignatureCheck verdicts = new SharedSignatureCheck((signer, message, signature) -> {
             asked.add(message.toStringUtf8());
             return signer.equals(alice) && message.equals(text("ab")) && signature.equals(text("c"));
         });
@@ -82,9 +82,10 @@ class VerificationCountTest {
             assertEquals(4, asked.size());
         }
 
-        IntStream.range(0, SharedVerdicts.KEPT_MAX).forEach(i -> verdicts.verify(alice, text("m" + i), text("c")));
+        IntStream.range(0, SharedSignatureCheck.KEPT_MAX)
+                .forEach(i -> verdicts.verify(alice, text("m" + i), text("c")));
         assertTrue(verdicts.verify(alice, text("ab"), text("c")));
-        assertEquals(4 + SharedVerdicts.KEPT_MAX + 1, asked.size(), "the oldest verdict was dropped");
+        assertEquals(4 + SharedSignatureCheck.KEPT_MAX + 1, asked.size(), "the oldest verdict was dropped");
     }
 
     private static ByteString text(String text) {

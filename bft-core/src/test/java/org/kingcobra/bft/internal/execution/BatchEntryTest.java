@@ -16,10 +16,10 @@ class BatchEntryTest {
         BatchExecutor executor = ServiceHarness.with(Register.MOUNT).unwrap(BatchExecutor.class);
         ByteString envelope = new EnvelopeSigner(ServiceHarness.groupId(), ServiceHarness.identity("alice"))
                 .sign(1, 1, List.of(new RequestedOperation(Register.TAG, ByteString.copyFromUtf8("hello"))));
-        Execution.Answer first = executor.apply(DecidedBatch.wrapping(1, List.of(envelope.toByteArray())))
+        BatchOutcome.Answer first = executor.apply(DecidedBatch.wrapping(1, List.of(envelope.toByteArray())))
                 .leaves()
                 .get(0);
-        Execution.Answer again = executor.apply(DecidedBatch.wrapping(2, List.of(envelope.toByteArray())))
+        BatchOutcome.Answer again = executor.apply(DecidedBatch.wrapping(2, List.of(envelope.toByteArray())))
                 .leaves()
                 .get(0);
 

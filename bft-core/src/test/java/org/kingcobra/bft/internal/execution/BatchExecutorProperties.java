@@ -59,7 +59,7 @@ class BatchExecutorProperties {
                     one.sequence() + 1, requests.stream().map(Request::envelope).toList());
             restored.restore(one.snapshot());
             assertEquals(one.stateRoots(), restored.stateRoots());
-            Execution first = one.apply(batch);
+            BatchOutcome first = one.apply(batch);
             assertEquals(reported(first), reported(two.apply(batch)));
             assertEquals(reported(first), reported(restored.apply(batch)));
             assertEquals(one.stateRoots(), restored.stateRoots());
@@ -70,7 +70,7 @@ class BatchExecutorProperties {
         assertEquals(one.agreedTimeMicros(), two.agreedTimeMicros());
     }
 
-    private static List<Object> reported(Execution execution) {
+    private static List<Object> reported(BatchOutcome execution) {
         List<Object> reported = new ArrayList<>(execution.leaves());
         reported.add(execution.sequence());
         reported.add(execution.chainHead());

@@ -72,7 +72,8 @@ class ConvictionsTest {
 
     private SignedReply trueReplyToNextBatch(int replica) {
         byte[] envelope = group.envelope(ALICE, 1, ALICE.id().key()).toByteArray();
-        Execution batch = group.executor.apply(DecidedBatch.wrapping(group.executor.sequence() + 1, List.of(envelope)));
+        BatchOutcome batch =
+                group.executor.apply(DecidedBatch.wrapping(group.executor.sequence() + 1, List.of(envelope)));
         ByteString attestation = SignedReplies.attestation(GENESIS, replica, batch);
         return SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(KEYS.get(replica), attestation));
     }

@@ -223,7 +223,7 @@ class FloodsTest {
     private static void runBatch(RequestPool pool, BatchExecutor executor) {
         long sequence = executor.sequence() + 1;
         List<RequestPool.Request> batch = pool.take(sequence);
-        Execution execution = executor.apply(new DecidedBatch(
+        BatchOutcome execution = executor.apply(new DecidedBatch(
                 sequence, batch.stream().map(RequestPool.Request::envelope).toList()));
         pool.executed(sequence, batch.stream().map(RequestPool.Request::digest).toList(), execution.work(), 0);
     }

@@ -59,11 +59,11 @@ class GoldenBytesTest {
     @Test
     void anAttestedReply() {
         ByteString leaf = ByteString.copyFromUtf8("leaf");
-        List<Execution.Answer> answers = List.of(
-                new Execution.Answer(Optional.empty(), Optional.empty(), leaf),
-                new Execution.Answer(Optional.empty(), Optional.empty(), ByteString.EMPTY));
-        Execution execution =
-                new Execution(3, Digest.ZERO, answers, Execution.tree(ServiceHarness.groupId(), 3, answers));
+        List<BatchOutcome.Answer> answers = List.of(
+                new BatchOutcome.Answer(Optional.empty(), Optional.empty(), leaf),
+                new BatchOutcome.Answer(Optional.empty(), Optional.empty(), ByteString.EMPTY));
+        BatchOutcome execution =
+                new BatchOutcome(3, Digest.ZERO, answers, BatchOutcome.tree(ServiceHarness.groupId(), 3, answers));
         ByteString attestation = SignedReplies.attestation(ServiceHarness.genesis(), 0, execution);
         ByteString signature = SignedReplies.sign(ServiceHarness.identity("replica 0"), attestation);
         assertEquals(

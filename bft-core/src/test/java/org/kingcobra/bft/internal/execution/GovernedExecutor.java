@@ -103,7 +103,7 @@ final class GovernedExecutor {
     }
 
     Reply order(ByteString envelope) {
-        Execution execution =
+        BatchOutcome execution =
                 executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
         return EnvelopeAnswer.parse(execution.leaves().get(0).leaf())
                 .orElseThrow()

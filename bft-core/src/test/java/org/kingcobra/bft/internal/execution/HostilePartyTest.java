@@ -278,7 +278,7 @@ class HostilePartyTest {
         as("acme").revoke(stolen.id());
         ByteString old = envelope(newClient("acme"), new Whose());
         ByteString junk = envelope(stolen, new Whose());
-        ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
+        PartyTimeMeter time = new PartyTimeMeter(new AtomicLong()::incrementAndGet);
         assertEquals(Map.of(), time.totals(executor.meteredBy(new RequestMeter(time, List.of()))));
         long before = usageOf("acme").orderedBytes();
         List.of(old, old, junk).forEach(each -> group.orderTogether(List.of(each)));
@@ -294,7 +294,7 @@ class HostilePartyTest {
         ByteString endless = new EnvelopeSigner(executor.configurations().groupId(), newClient("delta"))
                 .sign(1, 1, Collections.nCopies(100, costly));
         Identity clerk = newClient("acme");
-        ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
+        PartyTimeMeter time = new PartyTimeMeter(new AtomicLong()::incrementAndGet);
         assertEquals(Map.of(), time.totals(executor.meteredBy(new RequestMeter(time, List.of()))));
 
         IntStream.range(0, 5).forEach(batch -> group.orderTogether(List.of(envelope(clerk, new Whose()), endless)));
@@ -305,7 +305,7 @@ class HostilePartyTest {
     void aPartyPaysThreadTimeForItsTimers() {
         group.advance(Duration.ofSeconds(1));
         group.client(newClient("delta")).call(new Repeat(1));
-        ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
+        PartyTimeMeter time = new PartyTimeMeter(new AtomicLong()::incrementAndGet);
         assertEquals(Map.of(), time.totals(executor.meteredBy(new RequestMeter(time, List.of()))));
 
         IntStream.range(0, 5).forEach(second -> group.advance(Duration.ofSeconds(1)));

@@ -48,28 +48,28 @@ class RecallTest {
         return List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.recall(first, count)));
     }
 
-    private List<Execution.Answer> order(
+    private List<BatchOutcome.Answer> order(
             Identity key, long instance, long first, long floor, List<RequestedOperation> operations) {
         ByteString envelope = new EnvelopeSigner(GENESIS.groupId(), key, instance).sign(first, floor, operations);
         return executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())))
                 .leaves();
     }
 
-    private List<Execution.Answer> order(long first, long floor, List<RequestedOperation> operations) {
+    private List<BatchOutcome.Answer> order(long first, long floor, List<RequestedOperation> operations) {
         return order(ALICE, 0, first, floor, operations);
     }
 
-    private static List<Reply> replies(Execution.Answer answer) {
+    private static List<Reply> replies(BatchOutcome.Answer answer) {
         return EnvelopeAnswer.parse(answer.leaf()).orElseThrow().replies();
     }
 
     @Test
     void aRecallRepeatsTheLeafOfTheEnvelopeAndMakesNoReceipt() {
-        Execution.Answer first = order(1, 1, fill(3, 8)).get(0);
-        List<Execution.Answer> again = order(4, 1, recall(1, 3));
+        BatchOutcome.Answer first = order(1, 1, fill(3, 8)).get(0);
+        List<BatchOutcome.Answer> again = order(4, 1, recall(1, 3));
 
         assertEquals(List.of(Reply.DONE), replies(again.get(0)));
-        assertEquals(new Execution.Answer(first.client(), first.topic(), first.leaf()), again.get(1));
+        assertEquals(new BatchOutcome.Answer(first.client(), first.topic(), first.leaf()), again.get(1));
     }
 
     @Test
@@ -97,7 +97,7 @@ class RecallTest {
                 recall(1, -1),
                 recall(1, Limits.ENVELOPE_OPERATIONS_MAX + 1),
                 recall(Long.MAX_VALUE, 2))) {
-            List<Execution.Answer> leaves = order(++number, number, asked);
+            List<BatchOutcome.Answer> leaves = order(++number, number, asked);
             assertEquals(1, leaves.size());
             assertTrue(replies(leaves.get(0)).get(0).explanation().contains("the numbers of one envelope"));
         }
@@ -105,7 +105,7 @@ class RecallTest {
 
     @Test
     void aRecallOfItsOwnEnvelopeIsRefusedAndCallsNoExecutedOperationAhead() {
-        List<Execution.Answer> leaves =
+        List<BatchOutcome.Answer> leaves =
                 order(1, 1, List.of(fill(1, 8).get(0), recall(1, 1).get(0)));
 
         assertEquals(1, leaves.size());
@@ -119,7 +119,7 @@ class RecallTest {
         for (int i = 1; i <= count; i++) {
             order(i, 1, fill(1, Limits.RESULT_BYTES_MAX - 1));
         }
-        List<Execution.Answer> leaves =
+        List<BatchOutcome.Answer> leaves =
                 order(count + 1, 1, Collections.nCopies(100, recall(1, count).get(0)));
 
         int recalls = 4; // A share pays for 16 MiB of answers.

@@ -41,7 +41,7 @@ class RejoinTest {
 
     private final Map<Identity, Long> numbers = new TreeMap<>(java.util.Comparator.comparing(Identity::id));
     private BatchExecutor executor = newExecutor();
-    private Execution execution = new Execution(0, executor.chainHead(), List.of(), new MerkleTree(List.of()));
+    private BatchOutcome execution = new BatchOutcome(0, executor.chainHead(), List.of(), new MerkleTree(List.of()));
 
     private static BatchExecutor newExecutor() {
         return new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT), RULES);

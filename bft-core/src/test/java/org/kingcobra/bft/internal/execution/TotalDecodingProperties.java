@@ -181,7 +181,7 @@ class TotalDecodingProperties {
 
     private static SignedReply newReply() {
         BatchExecutor executor = new BatchExecutor(GENESIS, CHECK, List.of(Register.MOUNT));
-        Execution execution = executor.apply(DecidedBatch.wrapping(1, List.of(GENUINE.toByteArray())));
+        BatchOutcome execution = executor.apply(DecidedBatch.wrapping(1, List.of(GENUINE.toByteArray())));
         ByteString attestation = SignedReplies.attestation(GENESIS, 0, execution);
         return SignedReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICA, attestation));
     }

@@ -79,7 +79,7 @@ class WorkSharesTest {
                 .unwrap(BatchExecutor.class);
         ByteString reading = new EnvelopeSigner(ServiceHarness.groupId(), ServiceHarness.identity("replica 0"))
                 .sign(1, 1, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(5))));
-        Execution execution = executor.apply(DecidedBatch.wrapping(1, List.of(reading.toByteArray())));
+        BatchOutcome execution = executor.apply(DecidedBatch.wrapping(1, List.of(reading.toByteArray())));
         assertEquals(77, execution.steps() - execution.work().get(0).steps());
     }
 

@@ -65,13 +65,13 @@ final class Entries {
         return new LogRecord.Entered(new Slot(0, regency, 0));
     }
 
-    static Recovered.Snapshot snapshot(long sequence) {
+    static RecoveryResult.Snapshot snapshot(long sequence) {
         return snapshot(0, sequence);
     }
 
-    static Recovered.Snapshot snapshot(long membership, long sequence) {
+    static RecoveryResult.Snapshot snapshot(long membership, long sequence) {
         Certificate any = certificate(SignedKind.CHECKPOINT, sequence);
-        return new Recovered.Snapshot(
+        return new RecoveryResult.Snapshot(
                 new Certificate(any.kind(), new Slot(membership, 0, sequence), any.digest(), any.signatures()),
                 state(ByteString.copyFromUtf8("state at " + sequence)));
     }

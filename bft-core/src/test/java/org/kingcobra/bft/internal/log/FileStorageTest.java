@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.log.Recovered.Damage;
+import org.kingcobra.bft.internal.log.RecoveryResult.Damage;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -76,7 +76,7 @@ class FileStorageTest {
         }
     }
 
-    private Recovered reopen() throws IOException {
+    private RecoveryResult reopen() throws IOException {
         storage.close();
         storage = FileStorage.open(folder);
         ReplicaLog.Opened opened = ReplicaLog.open(storage, SETTINGS);
@@ -94,7 +94,7 @@ class FileStorageTest {
         append(wrote(1), accepted(1), decided(1));
         sync();
         append(wrote(2)); // Closing writes the data that no sync has covered.
-        Recovered recovered = reopen();
+        RecoveryResult recovered = reopen();
         assertEquals(Damage.NOTHING, recovered.damage());
         assertEquals(List.of(wrote(1), accepted(1), decided(1), wrote(2)), recovered.records());
     }
@@ -106,7 +106,7 @@ class FileStorageTest {
             sync();
             if (sequence % 10 == 0) {
                 assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(sequence)));
-                Recovered recovered = reopen();
+                RecoveryResult recovered = reopen();
                 assertTrue(recovered.damage().isComplete(), recovered.reason());
                 assertTrue(recovered.records().contains(decided(sequence)));
                 assertEquals(sequence, recovered.snapshot().orElseThrow().sequence());
@@ -133,7 +133,7 @@ class FileStorageTest {
         storage.close();
         assertTrue(Files.size(segment) < allocated, "expected closing to cut the zeros off");
         Files.write(segment, asAfterACrash);
-        Recovered recovered = reopen();
+        RecoveryResult recovered = reopen();
         assertEquals(Damage.NOTHING, recovered.damage());
         assertEquals(5, recovered.records().size());
     }
@@ -145,7 +145,7 @@ class FileStorageTest {
         append(wrote(2));
         storage.close();
         truncate(file(LogFiles.SEGMENT), 5);
-        Recovered recovered = reopen();
+        RecoveryResult recovered = reopen();
         assertEquals(Damage.TORN_TAIL, recovered.damage());
         assertEquals(List.of(wrote(1)), recovered.records());
     }
@@ -191,7 +191,7 @@ class FileStorageTest {
         append(wrote(1));
         sync();
         LogSettings other = new LogSettings(ByteString.copyFromUtf8("replica 3"), 8, SETTINGS.segmentBytes());
-        Recovered recovered = ReplicaLog.open(storage, other).recovered();
+        RecoveryResult recovered = ReplicaLog.open(storage, other).recovered();
         assertEquals(Damage.DAMAGED, recovered.damage());
         assertEquals(List.of(), recovered.records());
     }
@@ -278,7 +278,8 @@ class FileStorageTest {
                     new StateImage(ByteString.EMPTY, sequence == 10 ? List.of(obsolete, kept) : List.of(kept));
             assertEquals(
                     Outcome.WRITTEN,
-                    log.checkpoint(new Recovered.Snapshot(snapshot(sequence).checkpoint(), state)));
+                    log.checkpoint(
+                            new RecoveryResult.Snapshot(snapshot(sequence).checkpoint(), state)));
             while (log.wantsSync()) {
                 sync();
             }

@@ -37,7 +37,7 @@ class KilledProcessIT {
         }
         assertTrue(confirmed > kills, "expected a log that grows, it ends at " + confirmed);
         try (FileStorage storage = FileStorage.open(folder)) {
-            Recovered recovered = LoggingProcess.open(storage, 1).recovered();
+            RecoveryResult recovered = LoggingProcess.open(storage, 1).recovered();
             assertTrue(LoggingProcess.lastOf(recovered) >= confirmed, () -> "lost some of " + recovered.reason());
         }
     }

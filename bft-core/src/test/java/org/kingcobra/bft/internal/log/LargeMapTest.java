@@ -55,7 +55,7 @@ class LargeMapTest extends LogScene {
     private void checkpoint(long sequence, List<Page> pages) {
         assertEquals(
                 Outcome.WRITTEN,
-                log.checkpoint(new Recovered.Snapshot(
+                log.checkpoint(new RecoveryResult.Snapshot(
                         Entries.snapshot(sequence).checkpoint(), new StateImage(ByteString.EMPTY, pages))));
     }
 
@@ -70,7 +70,7 @@ class LargeMapTest extends LogScene {
     /** Returns the pages that the start knows to be lost. */
     private List<Page> restart() throws MalformedStateException {
         long before = storage.pageBytesRead;
-        Recovered.Snapshot found = recover().snapshot().orElseThrow();
+        RecoveryResult.Snapshot found = recover().snapshot().orElseThrow();
         long read = storage.pageBytesRead - before;
         restore(found.state().pages());
         storage.pageBytesRead += read;
@@ -244,7 +244,8 @@ class LargeMapTest extends LogScene {
         syncAll();
         storage.pageBytesRead = 0;
         log.beginCheckpoint(
-                new Recovered.Snapshot(Entries.snapshot(30).checkpoint(), new StateImage(ByteString.EMPTY, counted)),
+                new RecoveryResult.Snapshot(
+                        Entries.snapshot(30).checkpoint(), new StateImage(ByteString.EMPTY, counted)),
                 1);
         syncAll();
         assertEquals(30, LogFiles.numbers(storage, LogFiles.SNAPSHOT).last());

@@ -18,9 +18,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.log.Recovered.Cut;
-import org.kingcobra.bft.internal.log.Recovered.Damage;
-import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
+import org.kingcobra.bft.internal.log.RecoveryResult.Cut;
+import org.kingcobra.bft.internal.log.RecoveryResult.Damage;
+import org.kingcobra.bft.internal.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Slot;
@@ -40,15 +40,15 @@ class LogCutsTest extends LogScene {
                 .map(ByteString::copyFromUtf8)
                 .map(Page::of)
                 .toList();
-        Recovered.Snapshot large =
-                new Recovered.Snapshot(snapshot(20).checkpoint(), new StateImage(ByteString.EMPTY, pages));
+        RecoveryResult.Snapshot large =
+                new RecoveryResult.Snapshot(snapshot(20).checkpoint(), new StateImage(ByteString.EMPTY, pages));
 
         log.beginCheckpoint(large, 1);
         for (int slice = 1; slice < pages.size(); slice++) {
             assertFalse(log.isSliceDue());
             append(wrote(20 + slice));
             sync();
-            Recovered crashed =
+            RecoveryResult crashed =
                     ReplicaLog.open(storage.asAfterACrash(), Entries.SETTINGS).recovered();
             assertEquals(Optional.of(snapshot(10)), crashed.snapshot());
             assertTrue(crashed.records().containsAll(List.of(wrote(11), wrote(20 + slice))));
@@ -77,7 +77,7 @@ class LogCutsTest extends LogScene {
         live();
         append(stopped(1), led(1), entered(1), stopped(2), led(2), entered(2));
         grow(1, 40);
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(Damage.NOTHING, recovered.damage());
         assertEquals(Optional.of(snapshot(40)), recovered.snapshot());
         assertTrue(recovered.records().containsAll(List.of(stopped(2), led(2), entered(2), wrote(31), wrote(40))));
@@ -96,7 +96,7 @@ class LogCutsTest extends LogScene {
         grow(1, 19);
         assertEquals(Cut.NONE, recover().cut());
         grow(20, 40);
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(Cut.at(snapshot(30).checkpoint()), recovered.cut());
         assertTrue(recovered.cut().isCoveredBy(snapshot(30).checkpoint()));
         assertTrue(recovered.cut().isCoveredBy(snapshot(40).checkpoint()));
@@ -117,7 +117,7 @@ class LogCutsTest extends LogScene {
         append(wrote(41));
         syncAll();
 
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(Cut.at(snapshot(30).checkpoint()), recovered.cut());
         assertEquals(List.of(wrote(41)), recovered.records());
     }
@@ -135,7 +135,7 @@ class LogCutsTest extends LogScene {
         assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(1, 30)));
         storage.setFreeBytes(Long.MAX_VALUE);
         LongStream.rangeClosed(22, 32).forEach(sequence -> append(wrote(sequence))); // in further segments
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(Cut.at(snapshot(10).checkpoint()), recovered.cut());
         assertTrue(recovered.records().containsAll(List.of(led(9), wrote(11), wrote(21), wrote(22))));
     }
@@ -216,7 +216,7 @@ class LogCutsTest extends LogScene {
         storage.crash(100); // The snapshot is on disk, and so are the segments that it replaces.
         int segments = LogFiles.numbers(storage, LogFiles.SEGMENT).size();
         assertEquals(3, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size());
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         syncAll();
         assertEquals(2, LogFiles.numbers(storage, LogFiles.SNAPSHOT).size());
         assertTrue(LogFiles.numbers(storage, LogFiles.SEGMENT).size() < segments, segments + " segments stay");
@@ -251,7 +251,7 @@ class LogCutsTest extends LogScene {
         storage.setFreeBytes(Long.MAX_VALUE);
         append(wrote(46));
         syncAll();
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(Damage.NOTHING, recovered.damage());
         assertTrue(recovered.records().containsAll(List.of(wrote(41), wrote(46))));
     }
@@ -268,9 +268,9 @@ class LogCutsTest extends LogScene {
         ByteString large = ByteString.copyFrom(new byte[10_001]);
         assertEquals(
                 Outcome.NO_SPACE,
-                log.checkpoint(new Recovered.Snapshot(snapshot(50).checkpoint(), Entries.state(large))));
+                log.checkpoint(new RecoveryResult.Snapshot(snapshot(50).checkpoint(), Entries.state(large))));
         syncAll();
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertFalse(recovered.records().contains(wrote(31)));
         assertTrue(recovered.records().contains(wrote(41)));
         assertEquals(Optional.of(snapshot(40)), recovered.snapshot());

@@ -38,7 +38,7 @@ class LogFaultsTest extends LogScene {
 
         keep(40, large);
 
-        assertEquals(Optional.of(40L), recover().snapshot().map(Recovered.Snapshot::sequence));
+        assertEquals(Optional.of(40L), recover().snapshot().map(RecoveryResult.Snapshot::sequence));
     }
 
     private void keep(long sequence, String... pages) {
@@ -47,7 +47,8 @@ class LogFaultsTest extends LogScene {
                 Stream.of(pages).map(ByteString::copyFromUtf8).map(Page::of).toList());
         assertEquals(
                 Storage.Outcome.WRITTEN,
-                log.checkpoint(new Recovered.Snapshot(Entries.snapshot(sequence).checkpoint(), state)));
+                log.checkpoint(
+                        new RecoveryResult.Snapshot(Entries.snapshot(sequence).checkpoint(), state)));
         syncAll();
     }
 }

@@ -19,7 +19,7 @@ class LogScene {
         return ReplicaLog.open(storage, Entries.SETTINGS).log();
     }
 
-    Recovered recover() {
+    RecoveryResult recover() {
         ReplicaLog.Opened opened = ReplicaLog.open(storage, Entries.SETTINGS);
         log = opened.log();
         return opened.recovered();

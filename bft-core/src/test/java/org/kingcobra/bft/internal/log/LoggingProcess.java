@@ -33,7 +33,7 @@ public final class LoggingProcess {
         FileStorage storage = FileStorage.open(Path.of(arguments[0]));
         ReplicaLog.Opened opened = open(storage, random.nextLong());
         ReplicaLog log = opened.log();
-        if (opened.recovered().damage() == Recovered.Damage.EMPTY) {
+        if (opened.recovered().damage() == RecoveryResult.Damage.EMPTY) {
             log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE);
         }
         long sequence = lastOf(opened.recovered());
@@ -76,11 +76,13 @@ public final class LoggingProcess {
     }
 
     /** The last sequence up to which all records are present and intact. */
-    static long lastOf(Recovered recovered) {
+    static long lastOf(RecoveryResult recovered) {
         checkState(
-                recovered.damage() != Recovered.Damage.DAMAGED, "expected a whole log, found: %s", recovered.reason());
+                recovered.damage() != RecoveryResult.Damage.DAMAGED,
+                "expected a whole log, found: %s",
+                recovered.reason());
         long cut = recovered.cut().sequence();
-        Optional<Long> state = recovered.snapshot().map(Recovered.Snapshot::sequence);
+        Optional<Long> state = recovered.snapshot().map(RecoveryResult.Snapshot::sequence);
         checkState(state.orElse(0L) >= cut, "expected a state of %s or later, found %s", cut, state);
         long last = cut;
         for (LogRecord record : recovered.records()) {

@@ -27,7 +27,7 @@ class PageFilesTest extends LogScene {
     }
 
     private Outcome checkpoint(long sequence, Page... pages) {
-        Outcome outcome = log.checkpoint(new Recovered.Snapshot(
+        Outcome outcome = log.checkpoint(new RecoveryResult.Snapshot(
                 Entries.snapshot(sequence).checkpoint(), new StateImage(summary, List.of(pages))));
         syncAll();
         return outcome;
@@ -68,11 +68,11 @@ class PageFilesTest extends LogScene {
         assertEquals(
                 Outcome.FAILED,
                 log.beginCheckpoint(
-                        new Recovered.Snapshot(
+                        new RecoveryResult.Snapshot(
                                 Entries.snapshot(30).checkpoint(), new StateImage(ByteString.EMPTY, List.of(shared))),
                         1));
 
-        Recovered.Snapshot found = recover().snapshot().orElseThrow();
+        RecoveryResult.Snapshot found = recover().snapshot().orElseThrow();
         assertEquals(20, found.sequence());
         assertEquals(List.of(shared), found.lostPages());
         stored("a", 100);

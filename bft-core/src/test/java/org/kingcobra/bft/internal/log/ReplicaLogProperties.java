@@ -13,7 +13,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.lifecycle.BeforeTry;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.log.Recovered.Damage;
+import org.kingcobra.bft.internal.log.RecoveryResult.Damage;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
 
@@ -91,7 +91,7 @@ class ReplicaLogProperties {
         } else {
             storage.delete(file);
         }
-        Recovered recovered = ReplicaLog.open(storage, Entries.SETTINGS).recovered();
+        RecoveryResult recovered = ReplicaLog.open(storage, Entries.SETTINGS).recovered();
         assertTrue(
                 !recovered.damage().isComplete() || holdsAll(recovered, written),
                 () -> recovered.damage() + " " + recovered.records().size() + " of " + written.size());
@@ -116,7 +116,7 @@ class ReplicaLogProperties {
         }
         List.copyOf(storage.files())
                 .forEach(file -> storage.append(file, com.google.protobuf.ByteString.copyFrom(bytes)));
-        Recovered recovered = ReplicaLog.open(storage, Entries.SETTINGS).recovered();
+        RecoveryResult recovered = ReplicaLog.open(storage, Entries.SETTINGS).recovered();
         assertTrue(recovered.damage().isComplete() && holdsAll(recovered, written));
     }
 
@@ -201,7 +201,7 @@ class ReplicaLogProperties {
     /**
      * Whether the log holds all records after its cut, names a real checkpoint as that cut, and keeps the newest STOP.
      */
-    private boolean holdsAll(Recovered recovered, List<LogRecord> expected) {
+    private boolean holdsAll(RecoveryResult recovered, List<LogRecord> expected) {
         List<LogRecord> found = recovered.records();
         long cut = recovered.cut().sequence();
         return cut <= cutAt

@@ -19,8 +19,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.Frame.FrameKind;
-import org.kingcobra.bft.internal.log.Recovered.Damage;
-import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
+import org.kingcobra.bft.internal.log.RecoveryResult.Damage;
+import org.kingcobra.bft.internal.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -39,7 +39,7 @@ class ReplicaLogTest extends LogScene {
         List<LogRecord> entries = List.of(wrote(1), accepted(1), stopped(1), led(2), entered(3), decided(1));
         live();
         entries.forEach(this::append);
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(entries, recovered.records());
         assertEquals(Damage.NOTHING, recovered.damage());
         assertEquals(Optional.of(new LoggedIncarnation(FirstBoot.FIRST_INCARNATION, true)), recovered.incarnation());
@@ -57,7 +57,7 @@ class ReplicaLogTest extends LogScene {
         append(wrote(1), wrote(2));
         String file = last(LogFiles.SEGMENT);
         storage.truncate(file, storage.read(file).size() - 5);
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(Damage.TORN_TAIL, recovered.damage());
         assertEquals(List.of(wrote(1)), recovered.records());
         append(accepted(1));
@@ -80,7 +80,7 @@ class ReplicaLogTest extends LogScene {
         append(wrote(1), wrote(2));
         sync();
         storage.flipBit(last(LogFiles.SEGMENT), begin + Frame.HEADER_BYTES + 3);
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(Damage.DAMAGED, recovered.damage());
         assertEquals(List.of(), recovered.records());
     }
@@ -94,7 +94,7 @@ class ReplicaLogTest extends LogScene {
         int begin = storage.read(last(LogFiles.SEGMENT)).size();
         append(wrote(2), wrote(3));
         storage.flipBit(last(LogFiles.SEGMENT), begin + Frame.HEADER_BYTES + 3);
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(Damage.TORN_TAIL, recovered.damage());
         assertEquals(List.of(wrote(1)), recovered.records());
         append(accepted(1));
@@ -184,7 +184,7 @@ class ReplicaLogTest extends LogScene {
         assertEquals(Outcome.WRITTEN, log.beginIncarnation(nonce, Durability.DURABLE));
         append(wrote(7));
         syncAll();
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(Damage.NOTHING, recovered.damage());
         assertEquals(Optional.of(new LoggedIncarnation(nonce, true)), recovered.incarnation());
         assertEquals(List.of(wrote(7)), recovered.records());
@@ -230,7 +230,7 @@ class ReplicaLogTest extends LogScene {
         syncAll();
         storage.append(last(LogFiles.SEGMENT), storage.read(first).substring(begin));
 
-        Recovered recovered = recover();
+        RecoveryResult recovered = recover();
         assertEquals(written, recovered.records());
         assertTrue(recovered.damage().isComplete(), recovered.reason());
     }

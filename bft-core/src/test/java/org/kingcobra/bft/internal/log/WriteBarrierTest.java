@@ -29,7 +29,7 @@ class WriteBarrierTest {
     private static final Effect DELIVER =
             new Effect.Deliver(Entries.certificate(SignedKind.ACCEPT, 1), Entries.batch(1));
 
-    private static final Recovered.Snapshot STATE = Entries.snapshot(4);
+    private static final RecoveryResult.Snapshot STATE = Entries.snapshot(4);
 
     private final TestStorage storage = new TestStorage();
 
@@ -215,7 +215,7 @@ class WriteBarrierTest {
         WriteBarrier barrier = started(Durability.ASYNC);
         barrier.offer(List.of(WROTE, WRITE));
         sync(barrier);
-        assertEquals(Recovered.Damage.NOTHING, open().recovered().damage());
+        assertEquals(RecoveryResult.Damage.NOTHING, open().recovered().damage());
         start(Durability.DURABLE, Start.AMNESIAC);
     }
 

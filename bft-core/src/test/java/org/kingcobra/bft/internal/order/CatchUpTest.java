@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Admission;
-import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageBodyId;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.model.Digest;
 
@@ -136,7 +136,7 @@ class CatchUpTest {
 
     @Test
     void aRunOfDecisionsThatKeepsArrivingIsNotPulledFromASecondPeer() {
-        Message offer = new Message.Have(Body.decisions(1, 8), 2_000);
+        Message offer = new Message.Have(MessageBodyId.decisions(1, 8), 2_000);
         assertEquals(List.of("Want >0"), sent(node.receive(0, offer)));
         node.receive(2, offer);
         for (long sequence = 1; sequence <= 3; sequence++) {
@@ -169,7 +169,7 @@ class CatchUpTest {
 
     /** Peer 0 offers all decisions, is asked for those of the log, and delivers some at once. */
     private void beginsEndlessRun(int decisions) {
-        Message offer = new Message.Have(Body.decisions(1, HEAD), 2_000);
+        Message offer = new Message.Have(MessageBodyId.decisions(1, HEAD), 2_000);
         assertEquals(List.of("Want >0"), sent(node.receive(0, offer)));
         node.receive(0, offer);
         for (long sequence = 1; sequence <= decisions; sequence++) {
@@ -180,7 +180,7 @@ class CatchUpTest {
     @Test
     void aRunEarnsNoTimeBeyondTheSizeOfOneBody() {
         beginsEndlessRun(9);
-        node.receive(2, new Message.Have(Body.decisions(10, 10), 100));
+        node.receive(2, new Message.Have(MessageBodyId.decisions(10, 10), 100));
         assertTrue(sent(node.waitUntil(node.now + 8 * TIMEOUT_MICROS)).contains("Want >2"));
     }
 
@@ -197,7 +197,7 @@ class CatchUpTest {
         }
         effects.addAll(node.receive(0, new Message.StableCheckpoint(TestReplica.checkpoint(8, STATE))));
         for (long sequence = 11; sequence <= 13; sequence++) {
-            effects.addAll(node.receive(2, new Message.Have(Body.decisions(sequence, sequence), 100)));
+            effects.addAll(node.receive(2, new Message.Have(MessageBodyId.decisions(sequence, sequence), 100)));
             effects.addAll(node.decides(sequence, TestReplica.batch("of " + sequence)));
         }
         assertEquals(
@@ -231,7 +231,7 @@ class CatchUpTest {
             @Override
             public void retain(Demand demand) {}
         });
-        leader.receive(3, new Message.Have(new Body(Body.Kind.FORWARD, 0, STATE), 100));
+        leader.receive(3, new Message.Have(new MessageBodyId(MessageBodyId.Kind.FORWARD, 0, STATE), 100));
         assertEquals(List.of(), reads);
     }
 
@@ -244,8 +244,8 @@ class CatchUpTest {
             for (long other : numbers) {
                 node.now += SETTINGS.statusMicros();
                 node.receive(3, new Message.Status(0, 0, true, 0, one, other, other, one, true));
-                node.receive(3, new Message.Want(Body.decisions(one, other)));
-                node.receive(3, new Message.Have(Body.decisions(one, other), Integer.MAX_VALUE));
+                node.receive(3, new Message.Want(MessageBodyId.decisions(one, other)));
+                node.receive(3, new Message.Have(MessageBodyId.decisions(one, other), Integer.MAX_VALUE));
                 node.replica.trimDecisions(0, 0);
             }
         }

@@ -182,7 +182,7 @@ class CatchingUpTest {
     @Test
     void proposalsBeyondTheWindowAreKeptUpToALimit() {
         TestReplica node = TestReplica.of(1);
-        byte[] half = new byte[(int) (Proposing.AHEAD_BYTES_MAX / 2)];
+        byte[] half = new byte[(int) (Proposer.AHEAD_BYTES_MAX / 2)];
         node.receive(0, propose(0, 4, Batch.of(List.of(ByteString.copyFrom(half)))));
         node.receive(0, propose(0, 5, TWO));
         half[0] = 1;

@@ -88,8 +88,8 @@ class FastFailoverTest {
 
     @Test
     void aLaggardDropsARequestThatItsDecisionHasOvertakenButNotItsRetry() {
-        String[] envelopes = IntStream.rangeClosed(0, Admitting.OVERTAKEN_ANSWERED_MAX)
-                .mapToObj(i -> i == Admitting.OVERTAKEN_ANSWERED_MAX ? "refused" : "spent " + i)
+        String[] envelopes = IntStream.rangeClosed(0, RequestAdmission.OVERTAKEN_ANSWERED_MAX)
+                .mapToObj(i -> i == RequestAdmission.OVERTAKEN_ANSWERED_MAX ? "refused" : "spent " + i)
                 .toArray(String[]::new);
         TestReplica node = new TestReplica(1, Incarnation.first(4), OrderSettings.DEFAULT);
         node.decides(1, TestReplica.batch(envelopes));
@@ -97,7 +97,7 @@ class FastFailoverTest {
         Function<String, Admission.Outcome> request = envelope ->
                 node.replica.submit(ByteString.copyFromUtf8(envelope), node.now).outcome();
         assertEquals(
-                Admitting.OVERTAKEN_ANSWERED_MAX,
+                RequestAdmission.OVERTAKEN_ANSWERED_MAX,
                 Stream.of(envelopes).map(request).toList().indexOf(Admission.Outcome.KNOWN));
         assertEquals(Admission.Outcome.REFUSED, request.apply("refused"));
     }

@@ -72,7 +72,7 @@ class ForwardingTest {
                 isThrottled,
                 TestReplica.sent(leader.receive(2, new Message.Forward(ByteString.copyFromUtf8("forwarded"))))
                         .isEmpty());
-        for (int i = 0; i < Admitting.THROTTLED_PER_SECOND; i++) {
+        for (int i = 0; i < RequestAdmission.THROTTLED_PER_SECOND; i++) {
             assertEquals(Admission.Outcome.TAKEN, submit(leader, "early " + i).outcome());
         }
         assertEquals(outcome, submit(leader, "requested").outcome());

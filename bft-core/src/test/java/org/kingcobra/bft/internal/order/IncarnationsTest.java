@@ -222,7 +222,7 @@ class IncarnationsTest {
         for (int i = 0; i < 50; i++) {
             replica.submit(ByteString.copyFromUtf8("reading " + i), 1);
         }
-        assertEquals(Admitting.OWN_OF_REPLICA_MAX, replica.pendingEnvelopes());
+        assertEquals(RequestAdmission.OWN_OF_REPLICA_MAX, replica.pendingEnvelopes());
     }
 
     /** All followers forward a late envelope, and verifying a signature is expensive. */
@@ -250,7 +250,7 @@ class IncarnationsTest {
 
     @Test
     void promisesInMembershipsBeforeAStableCheckpointAreForgotten() {
-        PastVotes past = new PastVotes();
+        RegencyHistory past = new RegencyHistory();
         for (long membership = 0; membership < 10; membership++) {
             past.add(new LogRecord.Led(new Slot(membership, 3, 0)));
         }

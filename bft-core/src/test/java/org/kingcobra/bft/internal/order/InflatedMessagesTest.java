@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
@@ -88,7 +88,7 @@ class InflatedMessagesTest {
         EnvelopeCheck check = new EnvelopeCheck(Digest.ZERO, Ed25519.fastest());
 
         assertRefusedUnread(envelope, bytes -> check.check(bytes).toOptional());
-        assertRefusedUnread(envelope, bytes -> Notice.Busy.of(bytes, "full"));
+        assertRefusedUnread(envelope, bytes -> ReplicaNotice.Busy.of(bytes, "full"));
     }
 
     @Test

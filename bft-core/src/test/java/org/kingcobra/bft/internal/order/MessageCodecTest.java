@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.internal.message.Batch;
-import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.MessageBodyId;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -59,8 +59,8 @@ class MessageCodecTest {
                 new Message.Pong(),
                 new Message.Probe(-7),
                 new Message.Echo(7, 9),
-                new Message.Have(Body.decisions(2, 3), 100),
-                new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, TestReplica.ONE.digest())),
+                new Message.Have(MessageBodyId.decisions(2, 3), 100),
+                new Message.Want(new MessageBodyId(MessageBodyId.Kind.FOUND_BATCH, 2, TestReplica.ONE.digest())),
                 new Message.Suspect(1, 2),
                 new Message.Forward(ByteString.copyFromUtf8("envelope")),
                 new Message.FetchBatch(7, ONE.digest()),

@@ -40,7 +40,7 @@ class RegenciesTest {
 
     @Test
     void theHighestStopOfEachReplicaCounts() {
-        Regencies regencies = new Regencies(MEMBERSHIP, new PastVotes());
+        Regencies regencies = new Regencies(MEMBERSHIP, new RegencyHistory());
         assertEquals(0, regencies.askedForBy(1));
         regencies.addStop(TestReplica.stop(1, 3).vote());
         regencies.addStop(TestReplica.stop(1, 2).vote());
@@ -54,7 +54,7 @@ class RegenciesTest {
 
     @Test
     void regenciesOnlyAscend() {
-        Regencies regencies = new Regencies(MEMBERSHIP, new PastVotes());
+        Regencies regencies = new Regencies(MEMBERSHIP, new RegencyHistory());
         regencies.stop(TestReplica.stop(0, 2).vote());
         isABug(() -> regencies.stop(TestReplica.stop(0, 2).vote()));
         assertFalse(regencies.isActive());
@@ -63,7 +63,7 @@ class RegenciesTest {
         assertFalse(regencies.isActive());
         assertFalse(regencies.isSynced());
         assertEquals(2, regencies.leader());
-        SyncChoice choice = SyncChoice.of(List.of(TestReplica.emptyStopData()));
+        ReproposalChoice choice = ReproposalChoice.of(List.of(TestReplica.emptyStopData()));
         Slot one = new Slot(0, 1, 0);
         isABug(() -> regencies.start(TestReplica.sync(one, List.of()), choice));
         regencies.start(TestReplica.sync(new Slot(0, 2, 0), List.of()), choice);
@@ -74,7 +74,7 @@ class RegenciesTest {
 
     @Test
     void aRegencyIsLedForTheFirstTimeOnce() {
-        Regencies regencies = new Regencies(MEMBERSHIP, new PastVotes());
+        Regencies regencies = new Regencies(MEMBERSHIP, new RegencyHistory());
         assertTrue(regencies.beginToLead());
         assertFalse(regencies.beginToLead());
         regencies.install(4);
@@ -83,7 +83,7 @@ class RegenciesTest {
 
     @Test
     void theFirstStopDataOfEachReplicaCountsUntilTheNextRegency() {
-        Regencies regencies = new Regencies(MEMBERSHIP, new PastVotes());
+        Regencies regencies = new Regencies(MEMBERSHIP, new RegencyHistory());
         regencies.install(1);
         SignedStopData first = TestReplica.stopData(2, 1, TestReplica.emptyStopData());
         regencies.addStopData(first, 3);
@@ -99,7 +99,7 @@ class RegenciesTest {
 
     @Test
     void aPromiseOfAnEarlierRunBindsInItsMembership() {
-        PastVotes past = new PastVotes();
+        RegencyHistory past = new RegencyHistory();
         past.add(new LogRecord.Wrote(vote(1, SignedKind.WRITE, 3, 1, ONE), ONE));
         past.add(new LogRecord.Accepted(vote(1, SignedKind.ACCEPT, 2, 1, ONE), LOCK));
         past.add(new LogRecord.Stopped(TestReplica.stop(1, 5).vote()));

@@ -134,7 +134,7 @@ class StopDataBodyTest {
     @Test
     void theChoiceIsTheDecisionElseTheHighestLockElseNothing() {
         Certificate high = certificate(SignedKind.WRITE, 3, 6, TWO);
-        SyncChoice choice = SyncChoice.of(List.of(
+        ReproposalChoice choice = ReproposalChoice.of(List.of(
                 new StopDataBody(AT_FOUR, List.of(decided(5)), List.of(locked(6), locked(9))),
                 new StopDataBody(AT_FOUR, List.of(), List.of(locked(5), high, decided(7))),
                 new StopDataBody(NONE, List.of(), List.of(certificate(SignedKind.WRITE, 5, 7, TWO)))));
@@ -148,7 +148,7 @@ class StopDataBodyTest {
 
     @Test
     void whereNothingIsCertifiedNothingIsChosen() {
-        SyncChoice choice = SyncChoice.of(List.of(new StopDataBody(AT_FOUR, List.of(), List.of())));
+        ReproposalChoice choice = ReproposalChoice.of(List.of(new StopDataBody(AT_FOUR, List.of(), List.of())));
         assertTrue(choice.values().isEmpty());
         assertEquals(4, choice.last());
     }
@@ -161,9 +161,9 @@ class StopDataBodyTest {
         StopDataBody second = new StopDataBody(NONE, List.of(), List.of(high));
         assertEquals(
                 Optional.of(high),
-                SyncChoice.of(List.of(first, second)).values().get(1L));
+                ReproposalChoice.of(List.of(first, second)).values().get(1L));
         assertEquals(
                 Optional.of(high),
-                SyncChoice.of(List.of(second, first)).values().get(1L));
+                ReproposalChoice.of(List.of(second, first)).values().get(1L));
     }
 }

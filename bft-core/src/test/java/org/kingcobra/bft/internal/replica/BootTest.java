@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.FirstBoot;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.TestStorage;
@@ -271,23 +271,23 @@ class BootTest {
     @Test
     void anUnsignedOrUnreadableSnapshotIsNotUsed() {
         run(4);
-        Recovered.Snapshot genuine = ReplicaLog.open(replica.disk, replica.log())
+        RecoveryResult.Snapshot genuine = ReplicaLog.open(replica.disk, replica.log())
                 .recovered()
                 .snapshot()
-                .map(found ->
-                        new Recovered.Snapshot(found.checkpoint(), found.state().copy()))
+                .map(found -> new RecoveryResult.Snapshot(
+                        found.checkpoint(), found.state().copy()))
                 .orElseThrow();
         Digest digest = genuine.checkpoint().digest();
         Certificate unsigned =
                 new Certificate(SignedKind.CHECKPOINT, genuine.checkpoint().slot(), digest, new TreeMap<>());
-        List<Recovered.Snapshot> false1 = List.of(
-                new Recovered.Snapshot(unsigned, genuine.state()),
-                new Recovered.Snapshot(signed(4, Digest.ZERO), genuine.state()),
-                new Recovered.Snapshot(signed(8, digest), genuine.state()),
-                new Recovered.Snapshot(
+        List<RecoveryResult.Snapshot> false1 = List.of(
+                new RecoveryResult.Snapshot(unsigned, genuine.state()),
+                new RecoveryResult.Snapshot(signed(4, Digest.ZERO), genuine.state()),
+                new RecoveryResult.Snapshot(signed(8, digest), genuine.state()),
+                new RecoveryResult.Snapshot(
                         signed(4, digest), new StateImage(ByteString.copyFromUtf8("no state"), List.of())),
-                new Recovered.Snapshot(signed(4, digest), new StateImage(ByteString.EMPTY, List.of())));
-        for (Recovered.Snapshot snapshot : false1) {
+                new RecoveryResult.Snapshot(signed(4, digest), new StateImage(ByteString.EMPTY, List.of())));
+        for (RecoveryResult.Snapshot snapshot : false1) {
             replica.disk.files().forEach(replica.disk::delete);
             begun().checkpoint(snapshot);
             Boot start = startAgain();

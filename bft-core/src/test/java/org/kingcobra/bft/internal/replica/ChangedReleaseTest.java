@@ -25,10 +25,10 @@ import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -131,7 +131,7 @@ class ChangedReleaseTest {
     }
 
     private static void replay(Handler handler, int release) {
-        Execution first = execute(handler, 1);
+        BatchOutcome first = execute(handler, 1);
         LogRecord logged = new LogRecord.Executed(
                 1,
                 GENESIS.groupId(),
@@ -143,14 +143,14 @@ class ChangedReleaseTest {
                 .read(Durability.MEMORY)
                 .orElseThrow()
                 .barrier();
-        new AnswerLog(List.of(logged), 0, barrier)
+        new ReplayDivergenceCheck(List.of(logged), 0, barrier)
                 .add(
                         GENESIS.groupId(),
                         execute(handler, release),
                         () -> List.of(new ServiceStatus(1, "shop", 1, 3, 3, 1, List.of())));
     }
 
-    private static Execution execute(Handler handler, int release) {
+    private static BatchOutcome execute(Handler handler, int release) {
         Mount shop = Services.mount("shop", service -> {
             State state = new State(
                     service.map("map", Integer.class, Integer.class),

@@ -18,11 +18,11 @@ import org.kingcobra.bft.internal.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.TestStorage;
@@ -362,7 +362,7 @@ final class InMemoryGroup {
         }
 
         @Override
-        public void executed(DecidedBatch batch, Execution execution) {
+        public void executed(DecidedBatch batch, BatchOutcome execution) {
             executed.add(batch.sequence());
         }
 

@@ -29,8 +29,8 @@ import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.PartyTimeMeter;
 import org.kingcobra.bft.internal.execution.RequestMeter;
-import org.kingcobra.bft.internal.execution.ThreadTime;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
@@ -255,7 +255,7 @@ class PendingReadsTest {
             });
             return service;
         }));
-        ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
+        PartyTimeMeter time = new PartyTimeMeter(new AtomicLong()::incrementAndGet);
         BatchExecutor state = group.unwrap(BatchExecutor.class).meteredBy(new RequestMeter(time, List.of()));
         assertTrue(time.totals(state).isEmpty());
         PendingReads held = new PendingReads(

@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -42,7 +42,7 @@ class RelayOffersTest {
     private List<ClientInstance> answer(ByteString request, Digest... putOff) {
         Optional<ClientInstance> caller = Optional.of(new ClientInstance(CALLER.id(), 0));
         return offers.take(
-                new Execution.Answer(caller, Optional.empty(), ByteString.EMPTY, request, 1), List.of(putOff));
+                new BatchOutcome.Answer(caller, Optional.empty(), ByteString.EMPTY, request, 1), List.of(putOff));
     }
 
     @Test

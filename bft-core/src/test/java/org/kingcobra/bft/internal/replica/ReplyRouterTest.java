@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.LeaderHint;
@@ -45,7 +45,7 @@ class ReplyRouterTest {
     private final List<LeaderHint> hints = new ArrayList<>();
     private final ReplyRouter router = new ReplyRouter(0, Replies.REPLICAS.get(0), new ReplyRouter.Out() {
         @Override
-        public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
+        public void answer(BatchOutcome.Answer answer, Supplier<SignedReply> reply) {
             answers.add(reply.get());
         }
 
@@ -81,13 +81,13 @@ class ReplyRouterTest {
     private void execute(ByteString envelope, int leafBytes, List<EnvelopeWork> work) {
         sequence++;
         Digest digest = Digest.of(envelope);
-        List<Execution.Answer> leaves = List.of(new Execution.Answer(
+        List<BatchOutcome.Answer> leaves = List.of(new BatchOutcome.Answer(
                 Optional.of(CLIENT), Optional.empty(), ByteString.copyFrom(new byte[leafBytes]), digest.bytes(), 0));
-        Execution execution = new Execution(
+        BatchOutcome execution = new BatchOutcome(
                 sequence,
                 digest,
                 leaves,
-                Execution.tree(Replies.GENESIS.groupId(), sequence, leaves),
+                BatchOutcome.tree(Replies.GENESIS.groupId(), sequence, leaves),
                 work,
                 0,
                 Map.of(),
@@ -139,7 +139,7 @@ class ReplyRouterTest {
         ByteString oldest = envelope(0, 1, 2);
         ByteString newest = envelope(0, 1, 2);
         execute(oldest);
-        execute(newest, (int) KeptAnswers.BYTES_MAX, List.of());
+        execute(newest, (int) ReplyCache.BYTES_MAX, List.of());
 
         assertFalse(router.onRequest(oldest));
         assertTrue(router.onRequest(newest));
@@ -148,19 +148,19 @@ class ReplyRouterTest {
     @Test
     void anAnswerBelowTheFloorIsForgottenUnlessItIsAmongTheNewest() {
         List<ByteString> sent = Stream.generate(() -> envelope(0, 1, 2))
-                .limit(3 * KeptAnswers.NEWEST_PER_INSTANCE)
+                .limit(3 * ReplyCache.NEWEST_PER_INSTANCE)
                 .toList();
         sent.forEach(this::execute);
 
-        floor = KeptAnswers.NEWEST_PER_INSTANCE + 3;
+        floor = ReplyCache.NEWEST_PER_INSTANCE + 3;
         execute(envelope(0, 1, 2));
         assertFalse(router.onRequest(sent.get(1)));
         assertTrue(router.onRequest(sent.get(2)));
 
         floor = operations + 1;
         execute(envelope(0, 1, 2));
-        assertFalse(router.onRequest(sent.get(2 * KeptAnswers.NEWEST_PER_INSTANCE)));
-        assertTrue(router.onRequest(sent.get(2 * KeptAnswers.NEWEST_PER_INSTANCE + 1)));
+        assertFalse(router.onRequest(sent.get(2 * ReplyCache.NEWEST_PER_INSTANCE)));
+        assertTrue(router.onRequest(sent.get(2 * ReplyCache.NEWEST_PER_INSTANCE + 1)));
     }
 
     /** Otherwise a follower would answer from memory, and never watch the leader for that envelope. */

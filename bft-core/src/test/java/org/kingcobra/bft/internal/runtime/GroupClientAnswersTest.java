@@ -24,7 +24,7 @@ import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
@@ -77,7 +77,7 @@ class GroupClientAnswersTest {
 
     private void spent(boolean hasExpired, int... replicas) {
         for (int replica : replicas) {
-            client.notice(replica, new Notice.Spent(new SpentEnvelope(client.instance(), number, hasExpired)));
+            client.notice(replica, new ReplicaNotice.Spent(new SpentEnvelope(client.instance(), number, hasExpired)));
         }
     }
 
@@ -307,7 +307,7 @@ class GroupClientAnswersTest {
 
     private void read(int replica, long executed, String result) {
         ReadResponse response = ReadResponse.of(new ReadMark(0, 5, executed), ReadResults.encode(Reply.done(result)));
-        client.notice(replica, new Notice.ReadReply(group.reads.get(0).number(), response));
+        client.notice(replica, new ReplicaNotice.ReadReply(group.reads.get(0).number(), response));
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.ReadMark;
@@ -52,7 +52,7 @@ class GroupClientNoticesTest {
     }
 
     private void busy(int replica, long operation) {
-        client.notice(replica, new Notice.Busy(client.instance(), operation, "full"));
+        client.notice(replica, new ReplicaNotice.Busy(client.instance(), operation, "full"));
     }
 
     private void answer(long operation) {
@@ -65,7 +65,7 @@ class GroupClientNoticesTest {
     private void answerRead(int replica, long accepted, long executed, String result) {
         ReadResponse answer =
                 ReadResponse.of(new ReadMark(0, accepted, executed), ReadResults.encode(Reply.done(result)));
-        client.notice(replica, new Notice.ReadReply(group.reads.get(0).number(), answer));
+        client.notice(replica, new ReplicaNotice.ReadReply(group.reads.get(0).number(), answer));
     }
 
     private void runTimers() {
@@ -160,7 +160,7 @@ class GroupClientNoticesTest {
         ReadResponse answer = declines ? ReadResponse.declined(mark) : ReadResponse.markOnly(mark);
         IntStream.range(0, 4)
                 .forEach(replica -> client.notice(
-                        replica, new Notice.ReadReply(group.reads.get(0).number(), answer)));
+                        replica, new ReplicaNotice.ReadReply(group.reads.get(0).number(), answer)));
         runTimers();
         assertEquals(declines ? 1 : 0, group.submitted.size());
         assertEquals(List.of(), client.faults());

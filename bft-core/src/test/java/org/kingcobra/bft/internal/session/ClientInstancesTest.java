@@ -127,10 +127,10 @@ class ClientInstancesTest {
     void instancesShareTheMemoryOfTheirKey() {
         ClientTable windows = new ClientTable(List.of(), ExecutionLimits.SEQUENTIAL);
         Reply large = Reply.done(ByteString.copyFrom(new byte[Limits.RESULT_BYTES_MAX]));
-        ClientWindow ofBob = remember(windows, new ClientInstance(BOB.id(), 1), 1, large);
+        ClientSession ofBob = remember(windows, new ClientInstance(BOB.id(), 1), 1, large);
         for (long instance = 1; instance <= PLACES; instance++) {
             boolean hasResults = instance % 2 == 0;
-            ClientWindow newest = remember(
+            ClientSession newest = remember(
                     windows,
                     new ClientInstance(ALICE.id(), instance),
                     hasResults ? 1 : Limits.ENVELOPE_OPERATIONS_MAX,
@@ -142,8 +142,8 @@ class ClientInstancesTest {
         assertEquals(large, ofBob.find(1).orElseThrow().reply(1));
     }
 
-    private static ClientWindow remember(ClientTable windows, ClientInstance owner, int operations, Reply reply) {
-        ClientWindow window = windows.open(owner, "");
+    private static ClientSession remember(ClientTable windows, ClientInstance owner, int operations, Reply reply) {
+        ClientSession window = windows.open(owner, "");
         ExecutedRun run = new ExecutedRun(1, operations);
         LongStream.range(0, operations).forEach(fingerprint -> run.add(fingerprint, reply));
         window.remember(run);

@@ -30,9 +30,9 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.Genesis;
@@ -115,7 +115,7 @@ class ForgottenClientsProperties {
                 mustBeServed.add(!step.isLate && batch.size() == 1);
                 old.add(envelope);
             }
-            Execution execution = executor.apply(new DecidedBatch(executor.sequence() + 1, batch));
+            BatchOutcome execution = executor.apply(new DecidedBatch(executor.sequence() + 1, batch));
             for (int i = 0; i < batch.size(); i++) {
                 OperationResult result = Leaf.parseFrom(
                                 execution.leaves().get(i).leaf())
@@ -135,7 +135,7 @@ class ForgottenClientsProperties {
     void nobodyCanUseUpTheNumbersOfOthers() {
         BatchExecutor executor = newExecutor(1);
         for (long first : List.of(Long.MAX_VALUE - 1, 1L << 40, Limits.operationMax(1) + 1)) {
-            Execution execution = executor.apply(new DecidedBatch(
+            BatchOutcome execution = executor.apply(new DecidedBatch(
                     executor.sequence() + 1, List.of(sign(0, first + executor.sequence() * first, 1))));
             assertEquals(List.of(), execution.leaves());
         }

@@ -100,7 +100,7 @@ class SpentAsOfProperties {
     }
 
     private static void execute(ClientTable windows, Envelope envelope) {
-        ClientWindow window = windows.open(envelope.sender(), "");
+        ClientSession window = windows.open(envelope.sender(), "");
         window.raiseFloor(envelope.floor());
         new EnvelopeExecution(envelope, window, index -> Reply.done("twenty bytes of reply"))
                 .replies(resultBytes -> true);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.BenchRun;
 import org.kingcobra.bench.Comparison;
-import org.kingcobra.bench.Scale;
+import org.kingcobra.bench.MeasurementScale;
 import org.kingcobra.bench.Section;
 import org.kingcobra.bench.compare.ClassPaths;
 import org.kingcobra.bench.compare.MeasuredService;
@@ -251,10 +251,10 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private Report measure(Comparison.Settings settings) {
-        Scale defaults = (quick ? Scale.QUICK : Scale.FULL)
+        MeasurementScale defaults = (quick ? MeasurementScale.QUICK : MeasurementScale.FULL)
                 .with(windowMillis, coins)
                 .withPayloadBytes(requireNonNullElse(payloadBytes, 0));
-        Scale scale = windows == null ? defaults : defaults.withWindowCount(windows);
+        MeasurementScale scale = windows == null ? defaults : defaults.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();
         if (jmh) {

@@ -21,7 +21,7 @@ import org.kingcobra.bench.compare.BenchJvm;
 import org.kingcobra.bench.compare.ClassPaths;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.InterleavedRuns;
-import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
+import org.kingcobra.bench.measure.InterleavedRuns.MeasuredSystem;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.WarmUp;
 import org.kingcobra.bench.measure.WindowPlan;
@@ -143,12 +143,12 @@ final class YcsbCommand implements Callable<Integer> {
                 BenchJvm ours = start(KINGCOBRA, ClassPaths.own())) {
             List<BenchRow> rows = new ArrayList<>();
             for (YcsbWorkload workload : selection()) {
-                List<Entrant> entrants = new ArrayList<>();
+                List<MeasuredSystem> systems = new ArrayList<>();
                 if (peer != null && isCompared(workload)) {
-                    entrants.add(prepare(JRAFT, peer, workload, progress));
+                    systems.add(prepare(JRAFT, peer, workload, progress));
                 }
-                entrants.add(prepare(KINGCOBRA, ours, workload, progress));
-                rows.addAll(new InterleavedRuns(entrants).run(plan, progress::at));
+                systems.add(prepare(KINGCOBRA, ours, workload, progress));
+                rows.addAll(new InterleavedRuns(systems).run(plan, progress::at));
             }
             spec.commandLine()
                     .getOut()
@@ -216,7 +216,7 @@ final class YcsbCommand implements Callable<Integer> {
     }
 
     /** Loads the workload's table if necessary, and warms up. */
-    private Entrant prepare(String system, BenchJvm jvm, YcsbWorkload workload, ProgressPrinter progress) {
+    private MeasuredSystem prepare(String system, BenchJvm jvm, YcsbWorkload workload, ProgressPrinter progress) {
         String name = system + "-ycsb-" + Ascii.toLowerCase(workload.name());
         long loaded = 0;
         long inserted;
@@ -232,9 +232,10 @@ final class YcsbCommand implements Callable<Integer> {
         } while (inserted > 0);
         String title = "YCSB " + workload + ": " + workload.title + "; " + records + " records, " + threads + " threads"
                 + (properties.isEmpty() ? "" : ", changed by " + properties);
-        Entrant entrant = new Entrant(name, title, "operations", jvm.load(YcsbJvmMain.RUN + " " + workload));
-        WarmUp.run(entrant, TimeUnit.MILLISECONDS.toNanos(windowMillis));
-        return entrant;
+        MeasuredSystem measuredSystem =
+                new MeasuredSystem(name, title, "operations", jvm.load(YcsbJvmMain.RUN + " " + workload));
+        WarmUp.run(measuredSystem, TimeUnit.MILLISECONDS.toNanos(windowMillis));
+        return measuredSystem;
     }
 
     private String render(Report report) {

@@ -10,13 +10,14 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.PlantedBugs;
-import org.kingcobra.planted.PlantedWorld;
+import org.kingcobra.planted.PlantedSimulator;
 import org.kingcobra.planted.ShippedSources;
-import org.kingcobra.planted.World;
+import org.kingcobra.planted.SimulatorBridge;
 
 /**
  * A class loader with a second copy of the product and the simulator, in which some classes are patched. It loads all
- * of them itself, because package-private access needs one loader. Only {@link World} is shared with the parent.
+ * of them itself, because package-private access needs one loader. Only {@link SimulatorBridge} is shared with the
+ * parent.
  */
 final class PatchedClasses extends ClassLoader {
     private static final String OURS = "org.kingcobra.";
@@ -46,24 +47,24 @@ final class PatchedClasses extends ClassLoader {
     }
 
     /** The simulator with a bug in the product. */
-    static World with(PlantedBug bug) throws UsageException {
+    static SimulatorBridge with(PlantedBug bug) throws UsageException {
         SortedMap<String, byte[]> patched = PatchedCompiler.compile(bug.patched(ShippedSources::of));
         return open(new PatchedClasses(PatchedClasses.class.getClassLoader(), patched));
     }
 
-    private static World open(ClassLoader loader) {
+    private static SimulatorBridge open(ClassLoader loader) {
         try {
-            return (World) loader.loadClass(PlantedWorld.class.getName())
+            return (SimulatorBridge) loader.loadClass(PlantedSimulator.class.getName())
                     .getConstructor()
                     .newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("expected a public constructor of " + PlantedWorld.class, e);
+            throw new IllegalStateException("expected a public constructor of " + PlantedSimulator.class, e);
         }
     }
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(OURS) || name.equals(World.class.getName())) {
+        if (!name.startsWith(OURS) || name.equals(SimulatorBridge.class.getName())) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

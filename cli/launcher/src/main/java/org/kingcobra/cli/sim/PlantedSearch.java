@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
-import org.kingcobra.planted.World;
+import org.kingcobra.planted.SimulatorBridge;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.internal.standalone.ScenarioOption;
@@ -59,7 +59,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
 
     private Outcome search(PlantedBug bug, LongFunction<Scenario> candidates) throws UsageException {
         long start = System.nanoTime();
-        World world = PatchedClasses.with(bug);
+        SimulatorBridge world = PatchedClasses.with(bug);
         AtomicLong first = new AtomicLong(schedulesMax);
         ScheduleWorkers.run(threads, number -> number < first.get(), number -> {
             if (shows(world, candidates.apply(number))) {
@@ -76,7 +76,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
     }
 
     /** A schedule that breaks the product itself shows nothing about a bug planted in it. */
-    static boolean shows(World planted, Scenario scenario) {
+    static boolean shows(SimulatorBridge planted, Scenario scenario) {
         return !planted.violations(scenario.toString()).isEmpty()
                 && Simulation.run(scenario).isClean();
     }

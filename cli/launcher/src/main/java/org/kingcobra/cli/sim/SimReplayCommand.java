@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
-import org.kingcobra.planted.World;
+import org.kingcobra.planted.SimulatorBridge;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.internal.timeline.ReportText;
 import org.kingcobra.sim.report.SimReport;
@@ -71,7 +71,7 @@ final class SimReplayCommand implements Callable<Integer> {
                         ? StoredSchedules.shipped().of(planted).orElseThrow()
                         : ReplayString.parse(replay))
                 .toString();
-        World world = PatchedClasses.with(planted);
+        SimulatorBridge world = PatchedClasses.with(planted);
         world.report(schedule).forEach(line -> out.print(line + "\n"));
         return world.violations(schedule).isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }

@@ -16,9 +16,9 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.Edit;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.PlantedBugs;
-import org.kingcobra.planted.PlantedWorld;
+import org.kingcobra.planted.PlantedSimulator;
 import org.kingcobra.planted.ShippedSources;
-import org.kingcobra.planted.World;
+import org.kingcobra.planted.SimulatorBridge;
 
 /** Bugs are planted in copies of shipped classes, and in nothing else. */
 @Tag("full")
@@ -54,8 +54,8 @@ class PatchedClassesTest {
 
     @Test
     void thePatchedWorldHasClassesOfItsOwn() throws UsageException {
-        World world = PatchedClasses.with(BUGS.get(0));
-        assertNotSame(PlantedWorld.class, world.getClass());
-        assertEquals(PlantedWorld.class.getName(), world.getClass().getName());
+        SimulatorBridge world = PatchedClasses.with(BUGS.get(0));
+        assertNotSame(PlantedSimulator.class, world.getClass());
+        assertEquals(PlantedSimulator.class.getName(), world.getClass().getName());
     }
 }

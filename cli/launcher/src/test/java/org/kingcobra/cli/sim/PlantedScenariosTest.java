@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.PlantedBugs;
-import org.kingcobra.planted.World;
+import org.kingcobra.planted.SimulatorBridge;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.scenario.Scenario;
 
@@ -67,7 +67,7 @@ class PlantedScenariosTest {
                 .filter(one -> one.name().equals(name))
                 .findFirst()
                 .orElseThrow();
-        World world = PatchedClasses.with(bug);
+        SimulatorBridge world = PatchedClasses.with(bug);
         List<String> violations = new ArrayList<>();
         Scenario scenario = Scenario.parse("v2:4:1:" + replay);
         for (int seed = 0; seed < SEEDS && violations.isEmpty(); seed++) {

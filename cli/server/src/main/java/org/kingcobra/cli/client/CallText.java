@@ -19,7 +19,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -312,8 +312,9 @@ final class CallText {
         LedgerCommand command;
         TransferReply answer;
         try {
-            command = Wire.parse(LedgerCommand.getDefaultInstance(), request.payload());
-            answer = Wire.parse(TransferReply.getDefaultInstance(), reply.isDone() ? reply.result() : ByteString.EMPTY);
+            command = BoundedProtoParser.parse(LedgerCommand.getDefaultInstance(), request.payload());
+            answer = BoundedProtoParser.parse(
+                    TransferReply.getDefaultInstance(), reply.isDone() ? reply.result() : ByteString.EMPTY);
         } catch (InvalidProtocolBufferException e) {
             return List.of(); // The report shows the bytes.
         }

@@ -38,10 +38,10 @@ import org.kingcobra.console.PartyState;
 /** Gives the server the pages and receipts of one group. It is safe to use from any thread. */
 final class ConsoleFeed implements AutoCloseable {
     private static final Duration AGE_MAX = Duration.ofSeconds(15);
-    private static final OnDemand.Pacing STATE = new OnDemand.Pacing(Duration.ofMillis(1_500), AGE_MAX);
+    private static final OnDemandValue.Pacing STATE = new OnDemandValue.Pacing(Duration.ofMillis(1_500), AGE_MAX);
 
     /** Each status opens a new connection to each replica, so it is asked for less often. */
-    private static final OnDemand.Pacing STATUS = new OnDemand.Pacing(Duration.ofSeconds(5), AGE_MAX);
+    private static final OnDemandValue.Pacing STATUS = new OnDemandValue.Pacing(Duration.ofSeconds(5), AGE_MAX);
 
     /** A request waits this long for a read. Then it gets the last state. */
     private static final Duration WAIT = Duration.ofSeconds(2);
@@ -54,9 +54,9 @@ final class ConsoleFeed implements AutoCloseable {
             .setDaemon(true)
             .setNameFormat("kingcobra-console-read-%d")
             .build());
-    private final OnDemand<ConsoleSnapshot> state;
-    private final OnDemand<GroupStatus> status;
-    private final OnDemand<Duration> probe;
+    private final OnDemandValue<ConsoleSnapshot> state;
+    private final OnDemandValue<GroupStatus> status;
+    private final OnDemandValue<Duration> probe;
     private final AtomicReference<GroupActivity> activity = new AtomicReference<>(GroupActivity.NONE);
 
     ConsoleFeed(Client client, GroupConfig config, Set<ClientId> seeds, Duration timeout, boolean showsValues) {
@@ -64,9 +64,10 @@ final class ConsoleFeed implements AutoCloseable {
         this.config = config;
         names = ConsoleSnapshot.namesOf(config);
         ConsoleReader reader = new ConsoleReader(client, names, seeds);
-        state = new OnDemand<>(() -> withParties(reader.read(clock.instant()), showsValues), STATE, clock, readers);
-        status = new OnDemand<>(() -> readStatus(timeout), STATUS, clock, readers);
-        probe = new OnDemand<>(this::measureLatency, STATUS, clock, readers);
+        state = new OnDemandValue<>(
+                () -> withParties(reader.read(clock.instant()), showsValues), STATE, clock, readers);
+        status = new OnDemandValue<>(() -> readStatus(timeout), STATUS, clock, readers);
+        probe = new OnDemandValue<>(this::measureLatency, STATUS, clock, readers);
     }
 
     private ConsoleSnapshot withParties(ConsoleSnapshot snapshot, boolean showsValues) {
@@ -101,7 +102,7 @@ final class ConsoleFeed implements AutoCloseable {
         var unused = probe.refresh();
         CompletableFuture<?> reported = status.refresh();
         await(path.equals("/") ? CompletableFuture.allOf(state.refresh(), reported) : state.refresh(), WAIT);
-        OnDemand.Latest<ConsoleSnapshot> agreed = state.latest();
+        OnDemandValue.Latest<ConsoleSnapshot> agreed = state.latest();
         ConsoleSnapshot snapshot = agreed.value().orElseGet(() -> ConsoleSnapshot.unread(client.groupId(), names));
         return new ConsoleSite(
                         client,

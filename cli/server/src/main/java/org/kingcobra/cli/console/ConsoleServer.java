@@ -62,7 +62,7 @@ final class ConsoleServer implements AutoCloseable {
         } catch (ClientException | CompletionException | RefusedException e) {
             response = text(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    "The group does not answer; try again. " + OnDemand.describe(e));
+                    "The group does not answer; try again. " + OnDemandValue.describe(e));
         }
         response.headers()
                 .set("Content-Security-Policy", ConsolePage.LIVE_POLICY + "; frame-ancestors 'none'")

@@ -18,7 +18,7 @@ import org.kingcobra.bft.verify.ForkAudit.Branch;
 import org.kingcobra.bft.verify.ForkAudit.FaultyVoter;
 import org.kingcobra.bft.verify.ForkAudit.Fork;
 import org.kingcobra.cli.JsonOutput;
-import org.kingcobra.cli.RetirementText;
+import org.kingcobra.cli.RetiredKeyCaveat;
 
 /**
  * An audit in plain words, or as JSON.
@@ -74,9 +74,9 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
                 : "it signed two different votes for batch " + faulty.sequence() + " in regency " + faulty.regency()
                         + ".";
         ReplicaKey accused = faulty.fault().accused();
-        String line = RetirementText.subject(accused) + " (key " + faulty.key().abbreviated() + ") is proven FAULTY: "
-                + action;
-        String retirement = "  " + RetirementText.of(accused);
+        String line = RetiredKeyCaveat.subject(accused) + " (key "
+                + faulty.key().abbreviated() + ") is proven FAULTY: " + action;
+        String retirement = "  " + RetiredKeyCaveat.of(accused);
         return proofs.containsKey(faulty.key())
                 ? List.of(line, "  proof: " + proofs.get(faulty.key()), retirement)
                 : List.of(line, retirement);

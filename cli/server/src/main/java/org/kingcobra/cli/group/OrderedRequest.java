@@ -18,7 +18,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
@@ -109,7 +109,7 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
     /** A command of the core; one without a case for any other request. */
     public static CoreCommandProto coreOf(RequestedOperation request) {
         try {
-            return CoreCommandProto.parseFrom(Wire.bounded(
+            return CoreCommandProto.parseFrom(BoundedProtoParser.bounded(
                     CoreCommandProto.getDefaultInstance(),
                     request.service() == CoreCommands.TAG ? request.payload() : ByteString.EMPTY));
         } catch (InvalidProtocolBufferException e) {

@@ -244,11 +244,11 @@ public final class ReplicaCommand implements Callable<Integer> {
         options = data.map(options::withData).orElse(options);
         options = history.map(options::withHistory).orElse(options);
         options = historyMaxAge
-                .map(Quantities::age)
+                .map(RetentionLimitParser::age)
                 .map(options::withHistoryMaxAge)
                 .orElse(options);
         options = historyMaxSize
-                .map(Quantities::bytes)
+                .map(RetentionLimitParser::bytes)
                 .map(options::withHistoryMaxBytes)
                 .orElse(options);
         return (isHistoryOff ? options.withoutHistory() : options).withDurability(durability);

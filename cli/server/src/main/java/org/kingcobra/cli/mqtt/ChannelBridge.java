@@ -39,7 +39,7 @@ final class ChannelBridge {
     private final Client fusion;
     private final InstantSource clock;
     private final Consumer<String> log;
-    private final Intake intake;
+    private final ReadingBuffer readingBuffer;
     private final SilenceWatch echo;
     private final EventFollower<Record> follower;
 
@@ -78,7 +78,7 @@ final class ChannelBridge {
                 + (own > config.rules().tau()
                         ? ", which is more than tau. So the results trust it and its broker"
                         : ""));
-        intake = new Intake(routes, config, log);
+        readingBuffer = new ReadingBuffer(routes, config, log);
         echo = new SilenceWatch(
                 routes.output("counts"),
                 Duration.ZERO,
@@ -93,8 +93,8 @@ final class ChannelBridge {
         return routes;
     }
 
-    Intake intake() {
-        return intake;
+    ReadingBuffer readingBuffer() {
+        return readingBuffer;
     }
 
     /** The return of the bridge's own counts shows that it may publish. */
@@ -104,9 +104,9 @@ final class ChannelBridge {
 
     /** The sensors' topics under the current rules. */
     List<BrokerSession.Subscription> inputs() {
-        return intake.filters().stream()
+        return readingBuffer.filters().stream()
                 .map(filter -> new BrokerSession.Subscription(
-                        routes.channel(), filter, message -> intake.receive(filter, message, clock.instant())))
+                        routes.channel(), filter, message -> readingBuffer.receive(filter, message, clock.instant())))
                 .toList();
     }
 
@@ -116,19 +116,19 @@ final class ChannelBridge {
     }
 
     void repeatHeld() {
-        intake.repeatHeld(clock.instant());
+        readingBuffer.repeatHeld(clock.instant());
     }
 
     /** Submits all waiting values. Those without an answer wait again: they have times, so a repetition does no harm. */
     void feed() {
-        List<SensorValue> values = intake.take();
+        List<SensorValue> values = readingBuffer.take();
         int done = 0;
         try {
             while (done < values.size()) {
                 done += submitFirst(values.subList(done, values.size()));
             }
         } finally {
-            values.subList(done, values.size()).forEach(value -> intake.add(value, clock.instant()));
+            values.subList(done, values.size()).forEach(value -> readingBuffer.add(value, clock.instant()));
         }
     }
 
@@ -147,7 +147,7 @@ final class ChannelBridge {
             return submitFirst(values.subList(0, count / 2));
         }
         for (int i = 0; i < count; i++) {
-            intake.count(
+            readingBuffer.count(
                     answer.isDone()
                             ? answer.orThrow().get(i).name()
                             : answer.status().name(),
@@ -177,10 +177,10 @@ final class ChannelBridge {
         if (!(event instanceof ClosedRound round)) {
             return Optional.of(new Output(routes.output("alarm"), Reports.alarm((AlarmRaised) event)));
         }
-        if (round.epoch() > intake.config().epoch()) {
+        if (round.epoch() > readingBuffer.config().epoch()) {
             readRules();
         }
-        FusionConfig config = intake.config();
+        FusionConfig config = readingBuffer.config();
         if (round.epoch() != config.epoch()) {
             log.accept("channel " + routes.channel() + " skips the result of " + round.time()
                     + ", whose rules were replaced");
@@ -194,11 +194,11 @@ final class ChannelBridge {
         fusion.submit(new GetChannel(routes.channel()))
                 .join()
                 .value()
-                .ifPresent(config -> intake.update(config, clock.instant()));
+                .ifPresent(config -> readingBuffer.update(config, clock.instant()));
     }
 
     Output counts() {
-        return new Output(routes.output("counts"), intake.report(clock.instant()));
+        return new Output(routes.output("counts"), readingBuffer.report(clock.instant()));
     }
 
     /** Call it once no thread publishes. */

@@ -183,7 +183,7 @@ public final class MqttBridge implements AutoCloseable {
                                 : ""));
             }
             reader = Optional.empty();
-            channels.forEach(channel -> channel.intake().forgetHeld());
+            channels.forEach(channel -> channel.readingBuffer().forgetHeld());
             reader = Optional.of(BrokerSession.open(broker.builders().get(), broker.readerId()));
         }
         reader.orElseThrow()
@@ -227,7 +227,7 @@ public final class MqttBridge implements AutoCloseable {
 
     private void watchTopics() {
         if (isOpen(reader)) {
-            channels.forEach(channel -> channel.intake().advance(COUNTS_PERIOD));
+            channels.forEach(channel -> channel.readingBuffer().advance(COUNTS_PERIOD));
         }
         if (isOpen(publisher)) {
             channels.forEach(channel -> channel.echo().advance(COUNTS_PERIOD));

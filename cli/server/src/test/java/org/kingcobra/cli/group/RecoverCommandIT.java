@@ -28,7 +28,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.log.FileStorage;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -114,7 +114,7 @@ class RecoverCommandIT {
             var unused = ReplicaLog.seed(
                     files,
                     new ReplicaLog.LogSettings(new LogOwner(old.genesis().groupId(), 0, invented).encode(), 1, 1 << 20),
-                    new Recovered.Snapshot(
+                    new RecoveryResult.Snapshot(
                             new Certificate(
                                     SignedKind.CHECKPOINT,
                                     new Slot(0, 0, 9_999),

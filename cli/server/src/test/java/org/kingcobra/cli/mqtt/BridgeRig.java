@@ -28,14 +28,14 @@ final class BridgeRig {
 
     final List<String> log = new ArrayList<>();
     final List<ClosedRound> results = new ArrayList<>();
-    final Intake intake;
+    final ReadingBuffer readingBuffer;
 
     private final ServiceHarness group = ServiceHarness.with(FusionService.MOUNT);
     final Client bridge = group.client("bridge");
 
     BridgeRig(List<ChannelRoutes> routes, double halfWidth, String... names) {
         group.advanceTo(1_000 * START.toEpochMilli());
-        intake = new Intake(
+        readingBuffer = new ReadingBuffer(
                 routes.get(0), bridge.call(new CreateChannel("hall", rules(bridge, halfWidth, names))), log::add);
         var unused = bridge.on(ClosedRound.class, "hall", results::add);
     }
@@ -59,19 +59,19 @@ final class BridgeRig {
     }
 
     /** Does the work of the broker. */
-    static void deliver(Intake intake, Mqtt3Publish message, Instant now) {
-        intake.filters().stream()
+    static void deliver(ReadingBuffer readingBuffer, Mqtt3Publish message, Instant now) {
+        readingBuffer.filters().stream()
                 .filter(filter -> MqttTopicFilter.of(filter).matches(message.getTopic()))
-                .forEach(filter -> intake.receive(filter, message, now));
+                .forEach(filter -> readingBuffer.receive(filter, message, now));
     }
 
     void send(String topic, String payload, long second) {
-        deliver(intake, message(topic, payload), START.plusSeconds(second));
+        deliver(readingBuffer, message(topic, payload), START.plusSeconds(second));
     }
 
     void feed(long second) {
-        intake.repeatHeld(START.plusSeconds(second));
-        List<SensorValue> values = intake.take();
+        readingBuffer.repeatHeld(START.plusSeconds(second));
+        List<SensorValue> values = readingBuffer.take();
         if (!values.isEmpty()) {
             reach(second);
             Answer<?> answer = bridge.submit(new SubmitValues("hall", values)).join();

@@ -19,7 +19,7 @@ class DevicesTest {
         rig.feed(0);
         rig.reach(605);
         assertEquals(1, rig.results.size(), rig.log::toString);
-        String json = Reports.fused(rig.results.get(0), rig.intake.config());
+        String json = Reports.fused(rig.results.get(0), rig.readingBuffer.config());
         assertTrue(json.contains(expected.replace('\'', '"')), json);
     }
 

@@ -55,8 +55,8 @@ class HeldValuesTest {
     void aRetainedOutlierIsNoNewEvidenceAfterAReconnection() {
         var retained = BridgeRig.message("d", payload(25)).extend().retain(true).build();
         assertAccusedWithoutAlarm(play(8, round -> {
-            rig.intake.forgetHeld();
-            BridgeRig.deliver(rig.intake, retained, BridgeRig.START.plusSeconds(second));
+            rig.readingBuffer.forgetHeld();
+            BridgeRig.deliver(rig.readingBuffer, retained, BridgeRig.START.plusSeconds(second));
             report(21.5, "a", "b", "c");
         }));
     }

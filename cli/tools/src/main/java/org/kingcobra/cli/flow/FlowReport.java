@@ -31,10 +31,10 @@ import org.kingcobra.bft.model.Rational;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.mac.economy.flow.ColoredMoney;
 import org.kingcobra.mac.economy.flow.Components;
-import org.kingcobra.mac.economy.flow.Cores;
 import org.kingcobra.mac.economy.flow.FlowAnomaly;
 import org.kingcobra.mac.economy.flow.FlowWindows;
 import org.kingcobra.mac.economy.flow.GainCycles;
+import org.kingcobra.mac.economy.flow.HubAnalysis;
 import org.kingcobra.mac.economy.flow.LorenzCurve;
 import org.kingcobra.mac.economy.flow.MaximumFlow;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
@@ -98,7 +98,7 @@ final class FlowReport {
     }
 
     void addStructure(int payersMin, int payeesMin) {
-        Cores<String> cores = Cores.of(graph);
+        HubAnalysis<String> cores = HubAnalysis.of(graph);
         Components<String> components = Components.of(graph);
         add(
                 "Parties",
@@ -128,7 +128,8 @@ final class FlowReport {
                         .sorted(Comparator.comparingInt(members -> -members.size()))
                         .map(members -> List.of(members.size(), members, requireNonNull(cycles.get(members.get(0))))));
         List<String> inner = cores.core(cores.degeneracy());
-        List<String> directed = Cores.directed(graph, payersMin, payeesMin).parties();
+        List<String> directed =
+                HubAnalysis.directed(graph, payersMin, payeesMin).parties();
         add(
                 "Cores",
                 "Each member has k partners in a k-core, and k payers and l payees in a (k,l) D-core.",

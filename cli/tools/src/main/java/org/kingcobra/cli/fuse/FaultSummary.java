@@ -10,7 +10,7 @@ import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult;
-import org.kingcobra.fusion.FusionScratch;
+import org.kingcobra.fusion.FusionWorkspace;
 import org.kingcobra.fusion.SensorReport;
 import org.kingcobra.fusion.service.ContractScore;
 
@@ -66,7 +66,7 @@ final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
     private final int tau;
     private final List<String> sensors;
     private final Map<String, Findings> findings = new LinkedHashMap<>();
-    private final FusionScratch scratch;
+    private final FusionWorkspace scratch;
     private long rounds;
     private long withTooFewReadings;
 
@@ -75,7 +75,7 @@ final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
         this.tau = tau;
         this.sensors = sensors;
         sensors.forEach(id -> findings.put(id, new Findings(id)));
-        scratch = new FusionScratch(sensors.size());
+        scratch = new FusionWorkspace(sensors.size());
     }
 
     @Override

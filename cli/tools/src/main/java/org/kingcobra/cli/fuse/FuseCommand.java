@@ -15,7 +15,7 @@ import org.kingcobra.cli.table.Table;
 import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
-import org.kingcobra.fusion.FusionScratch;
+import org.kingcobra.fusion.FusionWorkspace;
 import org.kingcobra.fusion.HalfWidth;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -218,14 +218,14 @@ public final class FuseCommand implements Callable<Integer> {
         private final Estimator estimator;
         private final List<String> sensors;
         private final FusedRow.Sink rows;
-        private final FusionScratch scratch;
+        private final FusionWorkspace scratch;
 
         LocalFusion(FusionParameters parameters, Estimator estimator, List<String> sensors, FusedRow.Sink rows) {
             this.parameters = parameters;
             this.estimator = estimator;
             this.sensors = sensors;
             this.rows = rows;
-            scratch = new FusionScratch(parameters.sensors());
+            scratch = new FusionWorkspace(parameters.sensors());
         }
 
         @Override

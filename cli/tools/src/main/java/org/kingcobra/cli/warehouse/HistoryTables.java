@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -157,9 +157,9 @@ final class HistoryTables implements HistoryCommand.Tables {
     }
 
     @Override
-    public void addEvents(Execution batch, long agreedTimeMicros) {
+    public void addEvents(BatchOutcome batch, long agreedTimeMicros) {
         long ordinal = 0;
-        for (Execution.Answer leaf : batch.leaves()) {
+        for (BatchOutcome.Answer leaf : batch.leaves()) {
             if (leaf.topic().isPresent()) {
                 List<String> topic =
                         Splitter.on('/').limit(2).splitToList(leaf.topic().get());
@@ -191,7 +191,7 @@ final class HistoryTables implements HistoryCommand.Tables {
         }
     }
 
-    private static ByteString payloadOf(Execution.Answer event) {
+    private static ByteString payloadOf(BatchOutcome.Answer event) {
         try {
             return Leaf.parseFrom(event.leaf()).getEvent().getPayload();
         } catch (InvalidProtocolBufferException e) {

@@ -56,8 +56,8 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.receipt.BatchEntry;
 import org.kingcobra.bft.internal.receipt.CoseReceipt;
@@ -464,19 +464,19 @@ class HistoryCommandIT {
         leaf.getReplyBuilder()
                 .getResultsBuilder(0)
                 .setResult(RecordCodec.of(Long.class).encode(999L));
-        List<Execution.Answer> answers = List.of(new Execution.Answer(
+        List<BatchOutcome.Answer> answers = List.of(new BatchOutcome.Answer(
                 Optional.empty(),
                 Optional.empty(),
                 leaf.build().toByteString(),
                 entry.request(),
                 entry.agreedTimeMicros()));
-        Execution batch = new Execution(
+        BatchOutcome batch = new BatchOutcome(
                 firstBatch,
                 new Digest(CoseReceipt.decode(real.parts().get(2), entry.group())
                         .batch()
                         .getChainHead()),
                 answers,
-                Execution.tree(real.group(), firstBatch, answers));
+                BatchOutcome.tree(real.group(), firstBatch, answers));
         List<CoseReceipt> signatures = new ArrayList<>();
         for (int id = 0; id < 4; id++) {
             ByteString attestation = SignedReplies.attestation(

@@ -8,7 +8,7 @@ import org.kingcobra.bft.state.LongColumn;
 
 /**
  * Every coin ever issued, by serial number from 1: its holder, its denomination, its condition and its newest hop. The heap has the
- * {@link Rolls} in use. Reading any other coin reads the {@link Tombstones}, and costs work.
+ * {@link CoinLocator} in use. Reading any other coin reads the {@link Tombstones}, and costs work.
  */
 public final class Coins {
     /** The highest serial number. The hops of that many coins would take more than 50 terabytes. */
@@ -34,7 +34,7 @@ public final class Coins {
      */
     private final LongColumn pairs;
 
-    private final Rolls rolls;
+    private final CoinLocator rolls;
     private final Tombstones tombstones;
 
     /** Its one element is the highest serial number. */
@@ -43,13 +43,13 @@ public final class Coins {
     public Coins(Definition service) {
         pairs = service.space().longs("coins");
         issued = service.space().longs("coins.issued");
-        rolls = new Rolls(service.space());
+        rolls = new CoinLocator(service.space());
         tombstones = new Tombstones(service);
     }
 
     /** The index of an existing coin's pair. It is negative if the coin has left the heap. */
     public int index(long serial) {
-        return rolls.place(Rolls.of(serial)) * Rolls.COINS + Rolls.offset(serial);
+        return rolls.place(CoinLocator.of(serial)) * CoinLocator.COINS + CoinLocator.offset(serial);
     }
 
     private long word(long serial, int word) {
@@ -78,13 +78,13 @@ public final class Coins {
     }
 
     /** The places of the rolls. */
-    public Places places() {
+    public TableQuota places() {
         return rolls.places;
     }
 
     /** The places that this many new coins would take. */
     public long placesFor(int coins) {
-        return Rolls.of(count() + coins) - Rolls.of(count());
+        return CoinLocator.of(count() + coins) - CoinLocator.of(count());
     }
 
     /** Adds equal coins with consecutive hops, and returns the serial number of the first. */
@@ -96,8 +96,8 @@ public final class Coins {
                 255);
         long first = count() + 1;
         for (int i = 0; i < coins; i++) {
-            if (Rolls.offset(first + i) == 0) {
-                rolls.open(Rolls.of(first + i));
+            if (CoinLocator.offset(first + i) == 0) {
+                rolls.open(CoinLocator.of(first + i));
             }
             int index = index(first + i);
             put(pairs, 2 * index, (long) denomination << DENOMINATION_SHIFT | holder);
@@ -126,13 +126,13 @@ public final class Coins {
             long roll = rolls.sample(seed * samples + i);
             int living = 0;
             int largest = 0;
-            boolean canEmpty = roll >= 0 && roll < Rolls.of(count() + 1);
-            for (long coin = Rolls.firstSerial(roll); canEmpty && Rolls.of(coin) == roll; coin++) {
+            boolean canEmpty = roll >= 0 && roll < CoinLocator.of(count() + 1);
+            for (long coin = CoinLocator.firstSerial(roll); canEmpty && CoinLocator.of(coin) == roll; coin++) {
                 canEmpty = isFree(coin) || isReaped(coin) || isExchanged(coin);
                 living += isFree(coin) ? 1 : 0;
                 largest += isFree(coin) && denomination(coin) == largestDenomination ? 1 : 0;
             }
-            if (canEmpty && living < fewest && largest <= Rolls.COINS / 2) {
+            if (canEmpty && living < fewest && largest <= CoinLocator.COINS / 2) {
                 sparsest = roll;
                 fewest = living;
             }
@@ -142,15 +142,16 @@ public final class Coins {
 
     /** Skips coins that have left the heap. A scan calls it between two strides, and so takes no longer as history grows. */
     public long skipReaped(long serial) {
-        return Math.max(serial, Rolls.firstSerial(rolls.skipFrom(Rolls.of(serial), Rolls.of(count()) + 1)));
+        return Math.max(
+                serial, CoinLocator.firstSerial(rolls.skipFrom(CoinLocator.of(serial), CoinLocator.of(count()) + 1)));
     }
 
     /** Passes on a holder's free coins among existing ones, from a serial number to just before another. Returns how many. */
     public int scan(int holder, long from, long to, LongConsumer found) {
         int count = 0;
-        for (long start = from; start < to; start += Rolls.COINS - Rolls.offset(start)) {
+        for (long start = from; start < to; start += CoinLocator.COINS - CoinLocator.offset(start)) {
             int index = index(start);
-            int length = index < 0 ? 0 : (int) Math.min(to - start, Rolls.COINS - Rolls.offset(start));
+            int length = index < 0 ? 0 : (int) Math.min(to - start, CoinLocator.COINS - CoinLocator.offset(start));
             for (int i = 0; i < length; i++) {
                 if ((pairs.get(2 * (index + i)) & (LOCKED | HOLDER_MASK)) == holder) {
                     found.accept(start + i);
@@ -199,14 +200,14 @@ public final class Coins {
     }
 
     /** Reads the first {@code count} coins of a run, but stops before a repeated coin. Returns how many it has read. */
-    public int readAll(CoinRun run, int count) {
+    public int readAll(TransferRun run, int count) {
         int distinct = run.distinct(count);
         pairs.getPairs(run.indexes, distinct, run.states, run.newest);
         return distinct;
     }
 
     /** As {@link #move} for the first {@code count} coins of a run, by consecutive hops. */
-    public void moveAll(CoinRun run, int count, long firstHop, long periodHop) {
+    public void moveAll(TransferRun run, int count, long firstHop, long periodHop) {
         for (int i = 0; i < count; i++) {
             run.states[i] = moved(run.states[i], run.receivers[i]);
             run.newest[i] = newestOf(firstHop + i, movesSince(run.newest[i], periodHop) + 1);
@@ -283,10 +284,10 @@ public final class Coins {
     public void reap(long serial) {
         check(isRetired(serial) && !isReaped(serial), "coin %s is to be reaped, locked %s", serial, state(serial));
         pairs.set(2 * index(serial), state(serial) | REAPED);
-        long roll = Rolls.of(serial);
-        int start = 2 * Rolls.COINS * rolls.place(roll);
-        boolean hasEnded = Rolls.firstSerial(roll + 1) <= count() + 1;
-        for (int i = Rolls.COINS - 1; i >= 0 && hasEnded; i--) {
+        long roll = CoinLocator.of(serial);
+        int start = 2 * CoinLocator.COINS * rolls.place(roll);
+        boolean hasEnded = CoinLocator.firstSerial(roll + 1) <= count() + 1;
+        for (int i = CoinLocator.COINS - 1; i >= 0 && hasEnded; i--) {
             hasEnded = (pairs.get(start + 2 * i) & REAPED) != 0;
         }
         if (hasEnded) {

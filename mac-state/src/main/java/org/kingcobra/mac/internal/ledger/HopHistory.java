@@ -39,7 +39,7 @@ public final class HopHistory {
     private final RecordLog log;
 
     /** The hops of a run. They share their stamp, so its columns have one element. */
-    private final int[][] columns = new int[FIELDS][CoinRun.COINS_MAX];
+    private final int[][] columns = new int[FIELDS][TransferRun.COINS_MAX];
 
     public HopHistory(StateSpace state) {
         log = state.add(COLLECTION, new RecordLog(state.journal(), MerkleLog.withTileFiles(state.journal()), FIELDS));
@@ -73,7 +73,7 @@ public final class HopHistory {
     }
 
     /** Appends a hop for each of the first {@code count} transfers of a run, and returns the number of the first. */
-    public long appendAll(CoinRun run, int count, Stamp stamp, int firstElement) {
+    public long appendAll(TransferRun run, int count, Stamp stamp, int firstElement) {
         columns[RECEIVER] = run.receivers;
         columns[SEQUENCE][0] = high(stamp.sequence());
         columns[SEQUENCE + 1][0] = (int) stamp.sequence();

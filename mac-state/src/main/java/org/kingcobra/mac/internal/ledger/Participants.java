@@ -31,7 +31,7 @@ public final class Participants {
 
     private static final int HEAP_PARTS = 6;
 
-    private final Places places;
+    private final TableQuota places;
     private final Journal journal;
     private final Directory directory;
     private final LongColumn balances;
@@ -39,7 +39,7 @@ public final class Participants {
 
     public Participants(StateSpace state) {
         journal = state.journal();
-        places = new Places(
+        places = new TableQuota(
                         state,
                         COLLECTION,
                         () -> Math.min(
@@ -55,7 +55,7 @@ public final class Participants {
     }
 
     /** The places of the participants. Each is charged to the account whose command brought it its first coin. */
-    public Places places() {
+    public TableQuota places() {
         return places;
     }
 

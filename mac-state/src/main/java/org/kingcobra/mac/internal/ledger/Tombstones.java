@@ -12,14 +12,15 @@ import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.mac.internal.format.HopFields;
 
 /**
- * The last states of reaped coins, from which their trails begin. They lie in the tile store, one block for each {@link Rolls roll}.
+ * The last states of reaped coins, from which their trails begin. They lie in the tile store, one block for each
+ * {@link CoinLocator roll}.
  *
  * <p>Rolls end in any order, so finding one needs an index, and that must not grow with history either. The index is a tree with 32
  * children to a node. A node stays in a map while a roll below it is in use. Then it goes to the tile store too, and its parent
  * points to it. So the map holds only the paths to the rolls in use.
  */
 final class Tombstones {
-    private static final int CHILDREN = Rolls.COINS;
+    private static final int CHILDREN = CoinLocator.COINS;
     private static final int FIELDS = 4;
 
     /** The cost of reading one block of the tile store, or one node of the map. */
@@ -71,13 +72,13 @@ final class Tombstones {
 
     /** Word 0 or 1 of a coin whose roll was added. */
     long word(long serial, int word) {
-        long roll = Rolls.of(serial);
+        long roll = CoinLocator.of(serial);
         if (roll != foundRoll || work.command() != foundCommand) {
             foundRecord = firstRecord(1, roll);
             foundRoll = roll;
             foundCommand = work.command();
         }
-        return read(foundRecord + Rolls.offset(serial), word);
+        return read(foundRecord + CoinLocator.offset(serial), word);
     }
 
     private long firstRecord(int level, long child) {

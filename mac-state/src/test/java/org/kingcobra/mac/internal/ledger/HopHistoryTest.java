@@ -37,7 +37,7 @@ class HopHistoryTest {
         space.restore(frozen.image().layout().get(0), pages.iterator());
         long minted = (1L << 41) + (1 << 17);
         Coins coins = (Coins) ((Dispatcher) Services.define(space, Coins::new)).implementation();
-        CoinRun run = new CoinRun();
+        TransferRun run = new TransferRun();
         run.set(0, coins.mint(0, 1, minted, 1), 0, 2);
 
         coins.readAll(run, 1);
@@ -54,7 +54,7 @@ class HopHistoryTest {
     void aHopKeepsTheHighestSerialNumber() {
         HopHistory hops = new HopHistory(new StateSpace("mac", new Journal()));
         HopHistory.Stamp stamp = new HopHistory.Stamp(1, 0);
-        CoinRun run = new CoinRun();
+        TransferRun run = new TransferRun();
         run.set(0, Coins.SERIAL_MAX, 0, 1);
         hops.append(Coins.SERIAL_MAX, 1, stamp, 1 << 19, new HopHistory.Link(0, 0, HopKind.MINTED));
         hops.appendAll(run, 1, stamp, 1 << 19);

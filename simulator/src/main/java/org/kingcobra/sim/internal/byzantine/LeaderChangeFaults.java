@@ -51,13 +51,13 @@ final class LeaderChangeFaults {
         private static final int ACCEPT = 3;
 
         private final BehaviourContext context;
-        private final Mutation small;
+        private final MessageMutation small;
         private final OldLocks oldLocks;
         private Optional<StopDataBodyProto> earlier = Optional.empty();
 
         FalseStopData(BehaviourContext context) {
             this.context = context;
-            this.small = Mutation.small(context.random);
+            this.small = MessageMutation.small(context.random);
             this.oldLocks = new OldLocks(context);
         }
 

@@ -25,11 +25,11 @@ final class MessageFaults {
                 List.of(0L, 1L, 2L, 5L, 1_000L, 1L << 32, Long.MAX_VALUE - 1, Long.MAX_VALUE);
 
         private final BehaviourContext context;
-        private final Mutation mutation;
+        private final MessageMutation mutation;
 
         Garbage(BehaviourContext context) {
             this.context = context;
-            this.mutation = Mutation.odd(context.random);
+            this.mutation = MessageMutation.odd(context.random);
         }
 
         @Override
@@ -82,11 +82,11 @@ final class MessageFaults {
         private static final int HONEST_BETWEEN = 6;
 
         private final BehaviourContext context;
-        private final Mutation mutation;
+        private final MessageMutation mutation;
 
         Mutator(BehaviourContext context) {
             this.context = context;
-            this.mutation = Mutation.small(context.random);
+            this.mutation = MessageMutation.small(context.random);
         }
 
         @Override
@@ -102,7 +102,7 @@ final class MessageFaults {
         }
 
         /** The message with one field changed; empty if the result cannot be decoded. */
-        static Optional<Message> mutated(Mutation mutation, Message message) {
+        static Optional<Message> mutated(MessageMutation mutation, Message message) {
             try {
                 OrderMessage.Builder changed = OrderMessage.parseFrom(MessageCodec.encode(message)).toBuilder();
                 mutation.mutate(changed);

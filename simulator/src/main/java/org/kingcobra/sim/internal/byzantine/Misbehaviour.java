@@ -37,10 +37,10 @@ interface Misbehaviour {
     /** The catalogue: the implementation of each named behaviour. */
     static Misbehaviour of(Behaviour behaviour, BehaviourContext context) {
         return switch (behaviour) {
-            case EQUIVOCATOR -> Substitution.equivocating(context);
+            case EQUIVOCATOR -> BatchSubstitution.equivocating(context);
             case RECANTING -> new Recantation(context);
             case HOARDER -> new Hoarding(context);
-            case FORGER -> Substitution.forging(context);
+            case FORGER -> BatchSubstitution.forging(context);
             case SILENT -> new Silence();
             case SILENT_LEADER -> new SilentLeader();
             case SELECTIVE -> new Selection(context);
@@ -60,12 +60,12 @@ interface Misbehaviour {
             case FALSE_REPLIES -> new FalseReplies(context);
             case EVASIVE_REPLIES -> new EvasiveReplies(context);
             case WITHHOLDING -> new Withholding(context);
-            case CENSOR -> Substitution.censoring(context);
+            case CENSOR -> BatchSubstitution.censoring(context);
             case MUTATOR -> new Mutator(context);
             case FALSE_SUSPICION -> new LeaderChangeFaults.FalseSuspicion(context);
             case CLINGING_LEADER -> new TermFaults.Clinging(context);
             case USURPER -> new TermFaults.Usurpation(context);
-            case FORGED_LINKS -> new ForgedLinks(context);
+            case FORGED_LINKS -> new ForgedConfigurations(context);
             case FALSE_HINTS -> new RoutingFaults.FalseHints(context);
             case SILENT_REPLIER -> new RoutingFaults.SilentReplier();
             case UNSIGNED_REPLIES -> new RoutingFaults.UnsignedReplies();

@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.sim.internal.byzantine.LeaderChangeFaults.OldLocks;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 
-/** A faulty replica proposes late, never, twice or inconsistently. See also {@link Substitution}. */
+/** A faulty replica proposes late, never, twice or inconsistently. See also {@link BatchSubstitution}. */
 final class ProposalFaults {
     private ProposalFaults() {}
 
@@ -68,7 +68,7 @@ final class ProposalFaults {
             if (proposals.size() > PROPOSALS_KEPT) {
                 proposals.clear();
             }
-            return proposals.computeIfAbsent(slot, any -> Substitution.varied(honest, context));
+            return proposals.computeIfAbsent(slot, any -> BatchSubstitution.varied(honest, context));
         }
 
         /** Whether the vote is withheld: each one in its own regency, and each ACCEPT against a hidden lock. */
@@ -125,7 +125,7 @@ final class ProposalFaults {
         }
 
         private void proposeOther(int to, Message.Propose first) {
-            Batch other = Substitution.varied(first.batch(), context);
+            Batch other = BatchSubstitution.varied(first.batch(), context);
             context.environment.send(to, context.propose(first.vote().slot(), other));
         }
     }
@@ -133,11 +133,11 @@ final class ProposalFaults {
     /** Repeats earlier messages of any replica, and proposes envelopes that were ordered before. */
     static final class Replay implements Misbehaviour {
         private final BehaviourContext context;
-        private final Substitution proposals;
+        private final BatchSubstitution proposals;
 
         Replay(BehaviourContext context) {
             this.context = context;
-            this.proposals = Substitution.replaying(context);
+            this.proposals = BatchSubstitution.replaying(context);
         }
 
         @Override

@@ -22,9 +22,9 @@ import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.internal.byzantine.BatchSubstitution.Forgery;
 import org.kingcobra.sim.internal.byzantine.BehaviourContext.Recent;
 import org.kingcobra.sim.internal.byzantine.MessageFaults.Mutator;
-import org.kingcobra.sim.internal.byzantine.Substitution.Forgery;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 
 /** A faulty replica misleads a lagging peer, or misreports its own progress. */
@@ -42,14 +42,14 @@ final class TransferFaults {
         }
 
         private final BehaviourContext context;
-        private final Mutation small;
+        private final MessageMutation small;
         private final Recent<Certificate> checkpoints = new Recent<>(8);
         /** A replica that asks again gets the same claim. */
         private final Named named;
 
         FalseState(BehaviourContext context) {
             this.context = context;
-            this.small = Mutation.small(context.random);
+            this.small = MessageMutation.small(context.random);
             this.named = context.random.pick(Named.class);
         }
 

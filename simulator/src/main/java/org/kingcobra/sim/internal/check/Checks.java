@@ -20,9 +20,9 @@ import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.SimEvent.Suspected;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
-import org.kingcobra.sim.internal.check.Accountability.Accuracy;
-import org.kingcobra.sim.internal.check.Accountability.Blame;
-import org.kingcobra.sim.internal.check.Agreement.Repair;
+import org.kingcobra.sim.internal.check.AccountabilityCheck.Accuracy;
+import org.kingcobra.sim.internal.check.AccountabilityCheck.Blame;
+import org.kingcobra.sim.internal.check.AgreementCheck.Repair;
 import org.kingcobra.sim.internal.check.ClientChecks.Liveness;
 import org.kingcobra.sim.internal.check.ClientChecks.Permanence;
 import org.kingcobra.sim.internal.check.ClientChecks.RealTimeOrder;
@@ -52,7 +52,7 @@ public final class Checks implements Observer {
             RunContext context, Set<Integer> tags, Model model, BiFunction<Violations, Order, List<Check>> further) {
         this.context = context;
         History history = new History();
-        AgreedClock clock = new AgreedClock(context.chain().newest(), findings);
+        AgreedTimeCheck clock = new AgreedTimeCheck(context.chain().newest(), findings);
         CoreModel core = new CoreModel(context.first(), context.limits());
         reexecution = new Reexecution(
                 asked,
@@ -60,7 +60,7 @@ public final class Checks implements Observer {
                 new Reexecution.Services(tags, context.limits(), model, context.signedByReplicas(), clock, core),
                 findings);
         this.invariants = ImmutableList.<Check>builder()
-                .add(new Agreement(history, findings)) // It comes first, because it writes the history.
+                .add(new AgreementCheck(history, findings)) // It comes first, because it writes the history.
                 .add(clock) // It must know a reading before the re-execution does.
                 .add(reexecution)
                 .add(new Replies(reexecution, findings))
@@ -68,8 +68,8 @@ public final class Checks implements Observer {
                 .add(new Permanence(reexecution, context, findings))
                 .add(new Liveness(findings))
                 .add(new Accuracy(asked, context, findings))
-                .add(new SignedVotes(context::isAccountable, findings::add))
-                .add(new Completeness(context, findings))
+                .add(new EquivocationCheck(context::isAccountable, findings::add))
+                .add(new FaultReportingCheck(context, findings))
                 .add(new ConvictionCheck(context, findings))
                 .add(new Blame(context, findings))
                 .add(new MemoryBounds(context, findings))

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.SimEvent.ClockSent;
@@ -24,11 +24,11 @@ public final class ExecutionChecks {
 
     private final SignedEnvelopes asked = new SignedEnvelopes();
     private final History history = new History();
-    private final AgreedClock clock;
+    private final AgreedTimeCheck clock;
     private final Reexecution reexecution;
 
     public ExecutionChecks(Configuration genesis, ExecutionLimits rules, Models models, Violations findings) {
-        this.clock = new AgreedClock(genesis, findings);
+        this.clock = new AgreedTimeCheck(genesis, findings);
         this.reexecution = new Reexecution(
                 asked,
                 history,
@@ -47,7 +47,7 @@ public final class ExecutionChecks {
         asked.add(new Signed(0, 0, envelope, /* honest= */ false));
     }
 
-    public void executed(List<ByteString> envelopes, Execution execution, BatchExecutor executor) {
+    public void executed(List<ByteString> envelopes, BatchOutcome execution, BatchExecutor executor) {
         Executed event = new Executed(execution.sequence(), 0, envelopes, execution, executor);
         var unusedEarlier = history.add(event);
         clock.on(event);

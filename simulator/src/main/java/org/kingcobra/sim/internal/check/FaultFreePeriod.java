@@ -1,7 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
 import java.util.function.LongSupplier;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 
@@ -26,7 +26,7 @@ public record FaultFreePeriod(long untilMicros, long linkMicros, long stepNanos,
     /** Frames, signatures, syncs and a preempted thread, for one batch. */
     private static final long BATCH_OVERHEAD_MICROS = 4_000;
 
-    static long steps(Execution batch) {
+    static long steps(BatchOutcome batch) {
         return batch.work().stream().mapToLong(EnvelopeWork::steps).sum();
     }
 

@@ -37,7 +37,7 @@ final class ModelClientTable {
      */
     record Taken(RequestedOperation operation, Reply reply, long sequence, long position) {}
 
-    private static final class Window {
+    private static final class Session {
         private long floor = 1;
         private long highest;
         /** The highest number of the key's instances whose entry it has inherited. */
@@ -53,9 +53,9 @@ final class ModelClientTable {
     private final ExecutionLimits rules;
     private final Predicate<ClientId> keepsEntry;
     /** The least recently active instance comes first. */
-    private final LinkedHashMap<ClientInstance, Window> clients = new LinkedHashMap<>();
+    private final LinkedHashMap<ClientInstance, Session> clients = new LinkedHashMap<>();
 
-    private final Map<ClientId, Window> replicas = new HashMap<>(); // never iterated
+    private final Map<ClientId, Session> replicas = new HashMap<>(); // never iterated
     private final Map<OperationId, Taken> taken = new HashMap<>(); // never iterated
     private long highestForgotten;
     private long takenCount;
@@ -71,7 +71,7 @@ final class ModelClientTable {
     /** An envelope whose numbers have all expired gets no entry for its instance. */
     void open(Envelope envelope, boolean isReplica, String party) {
         if (isReplica) {
-            replicas.computeIfAbsent(envelope.client(), unused -> new Window());
+            replicas.computeIfAbsent(envelope.client(), unused -> new Session());
         } else if (clients.containsKey(envelope.sender()) || envelope.end() > of(envelope).floor) {
             admit(envelope, party);
         }
@@ -80,12 +80,12 @@ final class ModelClientTable {
 
     /** In a full table a new instance evicts an idle one. All numbers that the evicted one may have used expire. */
     private void admit(Envelope envelope, String party) {
-        Window window = of(envelope);
+        Session session = of(envelope);
         if (clients.remove(envelope.sender()) == null) {
-            window.party = party;
+            session.party = party;
             List<ClientInstance> ofKey = instancesOf(envelope.client());
             if (ofKey.size() == rules.instancesMax()) {
-                window.inherited = requireNonNull(clients.remove(ofKey.get(0))).highestUsed();
+                session.inherited = requireNonNull(clients.remove(ofKey.get(0))).highestUsed();
             } else if (clients.size() == rules.clientsMax()) {
                 Multiset<String> held =
                         TreeMultiset.create(Collections2.transform(clients.values(), each -> each.party));
@@ -101,24 +101,24 @@ final class ModelClientTable {
                         highestForgotten, requireNonNull(clients.remove(silent)).highestUsed());
             }
         }
-        clients.put(envelope.sender(), window);
+        clients.put(envelope.sender(), session);
     }
 
     private List<ClientInstance> instancesOf(ClientId key) {
         return clients.keySet().stream().filter(any -> any.client().equals(key)).toList();
     }
 
-    /** The window of the envelope's instance, or the one that it would begin with. */
-    private Window of(Envelope envelope) {
-        Window window = replicas.getOrDefault(envelope.client(), clients.get(envelope.sender()));
-        if (window == null) {
-            window = new Window();
-            window.floor = highestForgotten + 1;
+    /** The session of the envelope's instance, or the one that it would begin with. */
+    private Session of(Envelope envelope) {
+        Session session = replicas.getOrDefault(envelope.client(), clients.get(envelope.sender()));
+        if (session == null) {
+            session = new Session();
+            session.floor = highestForgotten + 1;
             for (ClientInstance other : instancesOf(envelope.client())) {
-                window.floor = Math.max(window.floor, requireNonNull(clients.get(other)).inherited + 1);
+                session.floor = Math.max(session.floor, requireNonNull(clients.get(other)).inherited + 1);
             }
         }
-        return window;
+        return session;
     }
 
     /** The reply that follows from the number alone; empty if the operation is to be executed. */
@@ -158,9 +158,9 @@ final class ModelClientTable {
     }
 
     void take(Envelope envelope, int index, Reply reply, long sequence) {
-        Window window = of(envelope);
+        Session session = of(envelope);
         long number = envelope.firstOperation() + index;
-        window.highest = Math.max(window.highest, number);
+        session.highest = Math.max(session.highest, number);
         taken.put(
                 envelope.operationId(index),
                 new Taken(envelope.operations().get(index), reply, sequence, takenCount++));

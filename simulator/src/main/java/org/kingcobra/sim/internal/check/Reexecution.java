@@ -42,7 +42,7 @@ import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
-import org.kingcobra.sim.internal.check.Agreement.Divergence;
+import org.kingcobra.sim.internal.check.AgreementCheck.Divergence;
 import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 import org.kingcobra.sim.internal.model.CoreModel;
 
@@ -58,7 +58,7 @@ final class Reexecution implements Check, Order {
             ExecutionLimits rules,
             Model model,
             Function<ByteString, Optional<Envelope>> signedByReplicas,
-            AgreedClock clock,
+            AgreedTimeCheck clock,
             CoreModel core) {}
 
     private static final long NOTHING = -1;

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
@@ -165,7 +165,7 @@ public record RunContext(
         }
 
         /** The present contents of the replica's log; empty unless its votes are durable. */
-        default Optional<Recovered> log(int replicaId) {
+        default Optional<RecoveryResult> log(int replicaId) {
             return Optional.empty();
         }
 

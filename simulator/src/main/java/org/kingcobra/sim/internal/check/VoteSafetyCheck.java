@@ -34,8 +34,8 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * Checks {@code votes-are-kept}: an honest replica never signs a vote that contradicts an earlier one, in any run of
- * its incarnation. The argument for safety (docs/explanation/protocol.md, section 11) rests on this alone. A breach is
- * found when it happens, even if it does no harm in the run.
+ * its incarnation. The argument for safety (docs/explanation/protocol.md, section 11) rests on this alone. A violation
+ * is found when it happens, even if it does no harm in the run.
  */
 final class VoteSafetyCheck implements Check {
     /** A replica signs each of these once for a slot. The contents of a STOPDATA or a checkpoint may change. */
@@ -324,18 +324,18 @@ final class VoteSafetyCheck implements Check {
     }
 
     private void breaks(long atMicros, Vote vote, String why) {
-        violate(atMicros, vote.replica(), breach(vote, why));
+        violate(atMicros, vote.replica(), violation(vote, why));
     }
 
     /** A replica whose disk has lost data unnoticed is still bound by the votes of its present run. */
     private void breaks(long atMicros, Vote vote, long sinceRun, String why) {
         int replicaId = vote.replica();
         if (context.isAccountable(replicaId) || (context.isHonest(replicaId) && sinceRun == run(vote))) {
-            findings.add(new Violation(VOTES_ARE_KEPT, atMicros, replicaId, 0, breach(vote, why)));
+            findings.add(new Violation(VOTES_ARE_KEPT, atMicros, replicaId, 0, violation(vote, why)));
         }
     }
 
-    private static String breach(Vote vote, String why) {
+    private static String violation(Vote vote, String why) {
         return "it signs " + vote.kind() + " in " + vote.slot() + " and " + why;
     }
 

@@ -13,9 +13,9 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
@@ -31,8 +31,8 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.sim.internal.actors.CoreDraws;
-import org.kingcobra.sim.internal.actors.Pieces;
+import org.kingcobra.sim.internal.actors.CoreCommandGenerator;
+import org.kingcobra.sim.internal.actors.ReplayMaterial;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -52,8 +52,8 @@ final class CoreActors {
 
     private final CoreGroup group;
     private final RandomStream random;
-    private final Pieces pieces;
-    private final CoreDraws draws;
+    private final ReplayMaterial material;
+    private final CoreCommandGenerator generator;
     private final BatchExecutor executor;
     private final Consumer<Envelope> network;
     /** Each run has much of a few moves and verbs (Groce et al., "Swarm testing", ISSTA 2012). */
@@ -71,10 +71,10 @@ final class CoreActors {
         this.random = random;
         this.executor = executor;
         this.network = network;
-        this.pieces = new Pieces(random);
-        this.draws = new CoreDraws(random, pieces, () -> group.keys, group::newKey);
-        group.clients.forEach(client -> pieces.add(client.id()));
-        group.genesis.authorityKeys().forEach(pieces::add);
+        this.material = new ReplayMaterial(random);
+        this.generator = new CoreCommandGenerator(random, material, () -> group.keys, group::newKey);
+        group.clients.forEach(client -> material.add(client.id()));
+        group.genesis.authorityKeys().forEach(material::add);
         List<Runnable> all = List.of(
                 this::doDuties,
                 this::govern,
@@ -113,12 +113,12 @@ final class CoreActors {
     }
 
     /** Keeps one member's true reply to a batch, which anybody may then misuse. */
-    void see(Execution batch) {
+    void see(BatchOutcome batch) {
         if (!batch.leaves().isEmpty()) {
             Identity member = member(newest());
             ByteString attestation = SignedReplies.attestation(
                     group.genesis, group.keys.historyId(), newest().replicaIdOf(member.id()), batch);
-            pieces.add(SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(member, attestation)));
+            material.add(SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(member, attestation)));
         }
     }
 
@@ -168,11 +168,11 @@ final class CoreActors {
             int replicaId = newest().replicaIdOf(member.id());
             if (newest().isStandby(replicaId)
                     && (executor.rankToTakeOver(member.id()).isPresent() || onceIn(8))) {
-                send(member, draws.of(CoreCommandProto.CommandCase.TAKE_OVER, member, executor));
+                send(member, generator.of(CoreCommandProto.CommandCase.TAKE_OVER, member, executor));
             }
             boolean isNew = executor.newestMembership().nonces().get(replicaId).equals(Roster.NOT_JOINED.bytes());
             if (onceIn(isNew ? 3 : 30)) {
-                send(member, draws.of(CoreCommandProto.CommandCase.REJOIN, member, executor));
+                send(member, generator.of(CoreCommandProto.CommandCase.REJOIN, member, executor));
             }
         }
     }
@@ -180,11 +180,11 @@ final class CoreActors {
     /** One key sends up to three commands, often of one kind. */
     private void misbehave() {
         Identity sender = anybody();
-        List<CoreCommandProto> commands = new ArrayList<>(List.of(draws.any(sender, executor)));
+        List<CoreCommandProto> commands = new ArrayList<>(List.of(generator.any(sender, executor)));
         CoreCommandProto.CommandCase kind = commands.get(0).getCommandCase();
         boolean isBurst = kind == CoreCommandProto.CommandCase.STARTED && onceIn(2);
         for (int i = isBurst ? STARTS_IN_A_BURST - 1 : random.below(3); i > 0; i--) {
-            commands.add(isBurst || onceIn(2) ? draws.of(kind, sender, executor) : draws.any(sender, executor));
+            commands.add(isBurst || onceIn(2) ? generator.of(kind, sender, executor) : generator.any(sender, executor));
         }
         send(sender, commands);
     }
@@ -196,10 +196,10 @@ final class CoreActors {
                 CoreCommandProto.CommandCase.CHANGE_SETTING,
                 CoreCommandProto.CommandCase.ENDORSE,
                 CoreCommandProto.CommandCase.REJOIN));
-        CoreCommandProto same = draws.of(kind, member(newest()), executor);
+        CoreCommandProto same = generator.of(kind, member(newest()), executor);
         boolean signsAnew = kind == CoreCommandProto.CommandCase.ENDORSE && onceIn(2);
         someMembers(1 + random.below(4))
-                .forEach(member -> send(member, signsAnew ? draws.of(kind, member, executor) : same));
+                .forEach(member -> send(member, signsAnew ? generator.of(kind, member, executor) : same));
     }
 
     private void readClocks() {
@@ -214,15 +214,16 @@ final class CoreActors {
     /** Only the first replica announces code that the executor lacks, so no quorum activates it. */
     private void announce() {
         int ahead = executor.hasServices() ? random.below(3) : 1 + random.below(2);
-        AnnouncementProto release = draws.announcement(executor, ahead);
+        AnnouncementProto release = generator.announcement(executor, ahead);
         for (Identity member : someMembers(1 + random.below(5))) {
-            AnnouncementProto own = draws.withHeap(onceIn(5) ? draws.announcement(executor, ahead) : release, executor);
+            AnnouncementProto own =
+                    generator.withHeap(onceIn(5) ? generator.announcement(executor, ahead) : release, executor);
             if (member.id().equals(group.genesis.replicas().get(0)) && onceIn(3)) {
                 sign(
                         member,
                         0,
                         List.of(operationOf(CoreCommandProto.newBuilder()
-                                .setAnnounce(draws.alien(own))
+                                .setAnnounce(generator.alien(own))
                                 .build())));
             } else {
                 send(member, CoreCommandProto.newBuilder().setAnnounce(own).build());
@@ -234,7 +235,7 @@ final class CoreActors {
         send(
                 anybody(),
                 CoreCommandProto.newBuilder()
-                        .setAccuse(draws.accusation(member(recentConfiguration()), executor))
+                        .setAccuse(generator.accusation(member(recentConfiguration()), executor))
                         .build());
     }
 
@@ -290,7 +291,7 @@ final class CoreActors {
                             .setConfiguration(newest().number())
                             .build();
         }
-        AuthorityCommandProto order = draws.verb(random.pick(verbs), executor);
+        AuthorityCommandProto order = generator.verb(random.pick(verbs), executor);
         recentOrders.add(order);
         if (recentOrders.size() > 4) {
             recentOrders.remove(0);
@@ -347,7 +348,7 @@ final class CoreActors {
     }
 
     private void send(Identity sender, List<CoreCommandProto> commands) {
-        commands.forEach(pieces::add);
+        commands.forEach(material::add);
         sign(sender, 0, commands.stream().map(CoreActors::operationOf).toList());
     }
 

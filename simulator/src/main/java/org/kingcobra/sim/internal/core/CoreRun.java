@@ -20,9 +20,9 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
@@ -32,7 +32,7 @@ import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.ExecutionChecks;
-import org.kingcobra.sim.internal.check.SignedProse;
+import org.kingcobra.sim.internal.check.ReplyProseCheck;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
@@ -78,7 +78,7 @@ final class CoreRun {
     private final Violations findings = new Violations();
     private final ExecutionChecks checks;
     private final SpentEnvelopes spent;
-    private final CoreCopies copies;
+    private final StateCopyChecks copies;
     private final CoreActors actors;
     private final List<Envelope> pending = new ArrayList<>();
     private final List<Envelope> ordered = new ArrayList<>();
@@ -98,7 +98,7 @@ final class CoreRun {
                 new ExecutionChecks.Models(model, CoreGroup.TAGS, new Counts()),
                 findings);
         this.spent = new SpentEnvelopes(group, this::violate);
-        this.copies = new CoreCopies(group, this::violate);
+        this.copies = new StateCopyChecks(group, this::violate);
         this.actors = new CoreActors(group, RandomStream.named(scenario.seed(), "core actors"), executor, this::signed);
     }
 
@@ -154,10 +154,10 @@ final class CoreRun {
                 Lists.transform(envelopes, Envelope::bytes),
                 Lists.transform(envelopes, Envelope::digest));
         Configuration deciding = executor.configuration();
-        Execution execution = executor.apply(batch, (id, operation, reply) -> {
+        BatchOutcome execution = executor.apply(batch, (id, operation, reply) -> {
             lines.add(new Line(batch.sequence(), id, operation, reply));
             spent.executed(id, reply);
-            if (operation.service() == CoreCommands.TAG && SignedProse.isIn(reply)) {
+            if (operation.service() == CoreCommands.TAG && ReplyProseCheck.isIn(reply)) {
                 violate(NO_LIBRARY_BUG, "library bug: a reply holds the sentence " + reply.text());
             }
             if (reply.isDone()
@@ -202,7 +202,7 @@ final class CoreRun {
         return batch;
     }
 
-    private void followAfterRestarts(DecidedBatch batch, Execution expected) throws MalformedStateException {
+    private void followAfterRestarts(DecidedBatch batch, BatchOutcome expected) throws MalformedStateException {
         boolean restarts = random.below(RESTART_EVERY) == 0;
         if (!restarted.apply(batch).chainHead().equals(expected.chainHead())
                 || (restarts && !restarted.stateRoots().equals(executor.stateRoots()))) {

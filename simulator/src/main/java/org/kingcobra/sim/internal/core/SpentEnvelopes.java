@@ -45,7 +45,7 @@ final class SpentEnvelopes {
     private final Set<OperationId> executed = new TreeSet<>();
     private final ArrayDeque<Watched> watched = new ArrayDeque<>();
 
-    /** @param violate takes an invariant and the description of its breach */
+    /** @param violate takes an invariant and the description of its violation */
     SpentEnvelopes(CoreGroup group, BiConsumer<InvariantId, String> violate) {
         this.group = group;
         this.violate = violate;

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.kingcobra.bft.crypto.SignatureCheck;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
@@ -94,7 +94,7 @@ final class CostModel {
     }
 
     /** A batch costs its steps, and one signature over its answers. */
-    void executed(List<ByteString> envelopes, Execution execution) {
+    void executed(List<ByteString> envelopes, BatchOutcome execution) {
         long steps = execution.work().stream().mapToLong(EnvelopeWork::steps).sum();
         envelopes.forEach(verified::remove);
         nanos.accept(SIGN_NANOS + STEP_NANOS * steps);

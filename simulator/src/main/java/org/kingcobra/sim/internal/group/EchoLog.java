@@ -15,7 +15,7 @@ final class EchoLog {
     private static final int MARGINS_PER_TIMEOUT = 32;
 
     private final Map<Integer, EvictingQueue<Long>> latest = new TreeMap<>();
-    private final Map<Integer, EvictingQueue<Long>> syncTimes = new TreeMap<>();
+    private final Map<Integer, EvictingQueue<Long>> fsyncLatencies = new TreeMap<>();
     private long leastMicros = Long.MAX_VALUE;
 
     void received(int peer, long ageMicros) {
@@ -26,12 +26,14 @@ final class EchoLog {
     }
 
     void reported(int peer, long syncMicros) {
-        syncTimes.computeIfAbsent(peer, unused -> EvictingQueue.create(KEPT)).add(syncMicros);
+        fsyncLatencies
+                .computeIfAbsent(peer, unused -> EvictingQueue.create(KEPT))
+                .add(syncMicros);
     }
 
     /** Whether the peer itself has recently reported a sync time beyond the margin. */
     boolean mayHaveSlowDisk(int peer, long leaderTimeoutMicros) {
-        EvictingQueue<Long> micros = syncTimes.get(peer);
+        EvictingQueue<Long> micros = fsyncLatencies.get(peer);
         return micros != null && Collections.max(micros) > leaderTimeoutMicros / MARGINS_PER_TIMEOUT;
     }
 

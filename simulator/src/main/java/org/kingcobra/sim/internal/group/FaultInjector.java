@@ -51,7 +51,7 @@ final class FaultInjector {
     private final TreeMap<Condition, Integer> conditions = new TreeMap<>();
     private final Set<Integer> rotting = new TreeSet<>();
     private final Set<Integer> refusingWrites = new TreeSet<>();
-    private final Occasions occasions = new Occasions();
+    private final CrashPointMapper occasions = new CrashPointMapper();
     private final RuntimeSignals signals;
     private IntPredicate isSilent = node -> false;
     private int healings;

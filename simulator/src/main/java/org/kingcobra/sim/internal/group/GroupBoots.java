@@ -18,7 +18,7 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.start.BootFolder;
-import org.kingcobra.sim.internal.start.BootSite;
+import org.kingcobra.sim.internal.start.BootMachines;
 import org.kingcobra.sim.internal.start.SimBoots;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
@@ -28,7 +28,7 @@ import org.kingcobra.sim.report.Mark;
  * starts their replicas. The invariant {@code safe-start} demands a single history here, so the replicas sign under the
  * group's id as in any other run.
  */
-final class GroupBoots implements BootSite {
+final class GroupBoots implements BootMachines {
     private static final int ONE_IN_LATE = 4;
 
     /**

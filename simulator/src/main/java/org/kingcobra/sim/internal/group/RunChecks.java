@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.internal.log.Recovered;
+import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
@@ -25,13 +25,13 @@ import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.check.SimEvent.Suspected;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.Checks;
-import org.kingcobra.sim.internal.check.FairShares;
+import org.kingcobra.sim.internal.check.FairSharesCheck;
 import org.kingcobra.sim.internal.check.FaultFreePeriod;
-import org.kingcobra.sim.internal.check.FreshTime;
-import org.kingcobra.sim.internal.check.FullTerms;
+import org.kingcobra.sim.internal.check.LeaderTermCheck;
 import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.check.RunContext.ReplicaView;
-import org.kingcobra.sim.internal.check.ServiceExceptions;
+import org.kingcobra.sim.internal.check.ServiceExceptionCheck;
+import org.kingcobra.sim.internal.check.TimeFreshnessCheck;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.report.Mark;
@@ -67,15 +67,15 @@ final class RunChecks implements Observer {
                 group.session().model(),
                 (findings, order) -> ImmutableList.<Check>builder()
                         .addAll(group.session().invariants(findings, order))
-                        .add(new FullTerms(context, calm, findings))
-                        .add(new FairShares(context, calm, findings))
-                        .add(new FreshTime(context, clocks(), findings))
-                        .add(new ServiceExceptions(group.workload()::expects, findings))
+                        .add(new LeaderTermCheck(context, calm, findings))
+                        .add(new FairSharesCheck(context, calm, findings))
+                        .add(new TimeFreshnessCheck(context, clocks(), findings))
+                        .add(new ServiceExceptionCheck(group.workload()::expects, findings))
                         .build());
     }
 
-    private FreshTime.Clocks clocks() {
-        return new FreshTime.Clocks(
+    private TimeFreshnessCheck.Clocks clocks() {
+        return new TimeFreshnessCheck.Clocks(
                 group.deployment().clockMicros(),
                 group.session().epochMicros(0),
                 replicaId -> group.replica(replicaId)
@@ -225,7 +225,7 @@ final class RunChecks implements Observer {
         }
 
         @Override
-        public Optional<Recovered> log(int replicaId) {
+        public Optional<RecoveryResult> log(int replicaId) {
             return group.deployment().forgets()
                     ? Optional.empty()
                     : Optional.of(ReplicaLog.inspect(

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -27,7 +27,7 @@ import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.check.SignedVotes;
+import org.kingcobra.sim.internal.check.EquivocationCheck;
 import org.kingcobra.sim.internal.kernel.Keys;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
@@ -52,7 +52,7 @@ public final class ScriptedGroup {
 
     /** The decisions and checks that belong to the script. {@link #pass} rethrows the exception of a check. */
     public interface Script {
-        void checkExecuted(ScriptedReplica replica, DecidedBatch batch, Execution execution);
+        void checkExecuted(ScriptedReplica replica, DecidedBatch batch, BatchOutcome execution);
 
         void checkRestored(ScriptedReplica replica);
 
@@ -68,7 +68,7 @@ public final class ScriptedGroup {
     private final SimGroup group;
     private final FaultInjector injector;
     private final Script script;
-    private final SignedVotes votes;
+    private final EquivocationCheck votes;
     /** The latest holder of each id. */
     private final Map<Integer, ScriptedReplica> replicas = new TreeMap<>();
 
@@ -94,7 +94,7 @@ public final class ScriptedGroup {
                 Optional.of(setup));
         injector = new FaultInjector(group, /* beyondBudget= */ false);
         injector.setSilent(id -> script.isSilent(replica(id).party));
-        votes = new SignedVotes(id -> replica(id).isAccountable(), group::violate);
+        votes = new EquivocationCheck(id -> replica(id).isAccountable(), group::violate);
         group.observe(this::observe);
         faults.attach(group, injector);
     }

@@ -6,7 +6,7 @@ import java.util.function.ObjLongConsumer;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
@@ -122,7 +122,7 @@ public final class ScriptedReplica {
         isAccountable = false;
     }
 
-    public SignedReply sign(Execution batch, int leaf) {
+    public SignedReply sign(BatchOutcome batch, int leaf) {
         ByteString attestation = SignedReplies.attestation(
                 group.identities().genesis(), group.identities().historyId(), replicaId, batch);
         return SignedReplies.reply(batch, leaf, attestation, SignedReplies.sign(key, attestation));

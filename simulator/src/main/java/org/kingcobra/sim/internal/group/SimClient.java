@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.client.EventSequencer;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
@@ -555,7 +555,7 @@ final class SimClient {
             perform();
         } else if (isReplica && message instanceof SimMessage.ReadAnswer answer) {
             readAnswers.received(from, answer.number(), answer.answer());
-            Notice notice = new Notice.ReadReply(answer.number(), answer.answer());
+            ReplicaNotice notice = new ReplicaNotice.ReadReply(answer.number(), answer.answer());
             cores.forEach(core -> core.receive(from, notice, group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Refusal refusal) {
@@ -565,7 +565,7 @@ final class SimClient {
             cores.forEach(core -> core.receive(from, spent.notice(), group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Hint leader) {
-            cores.forEach(core -> core.receive(from, new Notice.Leader(leader.hint()), group.nowMicros()));
+            cores.forEach(core -> core.receive(from, new ReplicaNotice.Leader(leader.hint()), group.nowMicros()));
             perform();
         } else if (isReplica && message instanceof SimMessage.Answer answer) {
             route(from, answer.reply());

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
@@ -81,7 +81,7 @@ final class SimClients {
     }
 
     /** The nodes that get a leaf: its client, or the subscribers of its topic. */
-    List<Integer> audience(Execution.Answer leaf) {
+    List<Integer> audience(BatchOutcome.Answer leaf) {
         if (leaf.topic().isPresent()) {
             return clients.stream()
                     .filter(client -> client.listensTo(leaf.topic().get()))

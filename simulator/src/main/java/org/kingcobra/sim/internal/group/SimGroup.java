@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -65,7 +65,7 @@ final class SimGroup {
     private final Session session;
     private final GroupIdentities identities;
     private final SimMachines machines;
-    private final RogueCommands rogueCommands;
+    private final ByzantineCommandGenerator rogueCommands;
     private final Optional<GroupBoots> boots;
     private final List<SimReplica> replicas = new ArrayList<>();
     private final List<SimClock> clocks = new ArrayList<>();
@@ -94,7 +94,7 @@ final class SimGroup {
         identities =
                 setup.map(given -> new GroupIdentities(given, shape)).orElseGet(() -> new GroupIdentities(seed, shape));
         machines = new SimMachines(this);
-        rogueCommands = new RogueCommands(this);
+        rogueCommands = new ByzantineCommandGenerator(this);
         log.observe(rogueCommands);
         network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
         connections = new SimConnections(queue, shape.deployment().geography(), shape.replicas());
@@ -318,7 +318,7 @@ final class SimGroup {
         faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
     }
 
-    RogueCommands rogueCommands() {
+    ByzantineCommandGenerator rogueCommands() {
         return rogueCommands;
     }
 
@@ -464,7 +464,7 @@ final class SimGroup {
         return clients.all();
     }
 
-    List<Integer> audience(Execution.Answer leaf) {
+    List<Integer> audience(BatchOutcome.Answer leaf) {
         return clients.audience(leaf);
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.history.HistoryUpkeep;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
@@ -105,7 +105,7 @@ public final class SimHistory {
         }
     }
 
-    void append(Message.Decided decided, Digest previousHead, Execution execution) {
+    void append(Message.Decided decided, Digest previousHead, BatchOutcome execution) {
         upkeep().writer().append(decided, previousHead, execution);
         chained = execution.sequence();
     }

@@ -17,11 +17,11 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
@@ -567,7 +567,7 @@ final class SimReplica {
         }
 
         @Override
-        public void executed(DecidedBatch batch, Execution execution) {
+        public void executed(DecidedBatch batch, BatchOutcome execution) {
             if (isAlive()) {
                 BatchExecutor executor = node().executor();
                 group.machines().verify(replicaId, executor.configurations());
@@ -581,7 +581,7 @@ final class SimReplica {
         }
 
         @Override
-        public void chained(Message.Decided decided, Digest previousHead, Execution execution) {
+        public void chained(Message.Decided decided, Digest previousHead, BatchOutcome execution) {
             if (isAlive()) {
                 history.ifPresent(archive -> archive.append(decided, previousHead, execution));
             }

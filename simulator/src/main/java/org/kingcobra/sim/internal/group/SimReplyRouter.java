@@ -2,10 +2,10 @@ package org.kingcobra.sim.internal.group;
 
 import com.google.protobuf.ByteString;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
@@ -40,7 +40,7 @@ final class SimReplyRouter implements ReplyRouter.Out {
         return router;
     }
 
-    void answer(DecidedBatch batch, Execution execution) {
+    void answer(DecidedBatch batch, BatchOutcome execution) {
         if (execution.leaves().stream().anyMatch(leaf -> !group.audience(leaf).isEmpty())) {
             clockReporter.work();
         }
@@ -49,7 +49,7 @@ final class SimReplyRouter implements ReplyRouter.Out {
     }
 
     @Override
-    public void answer(Execution.Answer answer, Supplier<SignedReply> reply) {
+    public void answer(BatchOutcome.Answer answer, Supplier<SignedReply> reply) {
         group.audience(answer).forEach(client -> group.reply(replicaId, client, reply.get()));
     }
 
@@ -61,18 +61,18 @@ final class SimReplyRouter implements ReplyRouter.Out {
     /** Tells a client that the envelope which it has repeated is spent. */
     void spent(int client, SpentEnvelope envelope) {
         if (!group.isReplica(client)) {
-            group.send(replicaId, client, new SimMessage.Spent(new Notice.Spent(envelope)));
+            group.send(replicaId, client, new SimMessage.Spent(new ReplicaNotice.Spent(envelope)));
         }
     }
 
     /** Answers BUSY to a client whose envelope the pool has refused or evicted. */
     void admitted(int from, SimMessage.Request request, Admission admission) {
         if (admission.outcome() == Admission.Outcome.BUSY && !group.isReplica(from)) {
-            Notice.Busy.of(request.bytes(), admission.reason())
+            ReplicaNotice.Busy.of(request.bytes(), admission.reason())
                     .ifPresent(busy -> group.send(replicaId, from, new SimMessage.Refusal(busy)));
         }
         for (ByteString dropped : admission.displaced()) {
-            Notice.Busy.of(dropped, Admission.DISPLACED)
+            ReplicaNotice.Busy.of(dropped, Admission.DISPLACED)
                     .ifPresent(busy -> group.nodeOf(busy.client().client())
                             .ifPresent(node -> group.send(replicaId, node, new SimMessage.Refusal(busy))));
         }

@@ -76,7 +76,7 @@ public final class SimRun {
     /** Runs the scenario to its end. Call it once. */
     public SimReport run(Observer observer) {
         group.observe(checks);
-        group.observe(new MarkObserver(group));
+        group.observe(new CoverageMarkObserver(group));
         group.observe(observer);
         group.observe(event -> {
             if (event instanceof Answered answered) {

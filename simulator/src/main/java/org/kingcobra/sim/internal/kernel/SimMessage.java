@@ -4,7 +4,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -124,7 +124,7 @@ public sealed interface SimMessage {
     }
 
     /** To a client: the replica's pool has refused its envelope. The link drops a corrupted one. */
-    record Refusal(Notice.Busy busy) implements SimMessage {
+    record Refusal(ReplicaNotice.Busy busy) implements SimMessage {
         @Override
         public ByteString bytes() {
             return busy.client().client().key();
@@ -137,7 +137,7 @@ public sealed interface SimMessage {
     }
 
     /** To a client: the envelope that it has repeated is spent. The link drops a corrupted one. */
-    record Spent(Notice.Spent notice) implements SimMessage {
+    record Spent(ReplicaNotice.Spent notice) implements SimMessage {
         @Override
         public ByteString bytes() {
             return notice.envelope().sender().client().key();

@@ -20,10 +20,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Membership;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.RecallProto;
@@ -170,7 +170,8 @@ public final class CoreModel {
     /** The command, or one without content if the bytes are none. */
     public static CoreCommandProto parse(ByteString payload) {
         try {
-            return CoreCommandProto.parseFrom(Wire.bounded(CoreCommandProto.getDefaultInstance(), payload));
+            return CoreCommandProto.parseFrom(
+                    BoundedProtoParser.bounded(CoreCommandProto.getDefaultInstance(), payload));
         } catch (InvalidProtocolBufferException e) {
             return CoreCommandProto.getDefaultInstance();
         }
@@ -340,7 +341,7 @@ public final class CoreModel {
     }
 
     /** Ends a batch. */
-    public void endBatch(Execution batch) {
+    public void endBatch(BatchOutcome batch) {
         long sequence = batch.sequence();
         turns.clear();
         evidence.executed(batch);
@@ -354,7 +355,7 @@ public final class CoreModel {
 
     /** The first difference from an executor after the same batch. It looks only if a command may have made one. */
     public Optional<String> differenceFrom(BatchExecutor executor) {
-        Differences found = new Differences();
+        FirstDifference found = new FirstDifference();
         if (hasChanged) {
             hasChanged = false;
             members.compare(executor, found);

@@ -42,7 +42,7 @@ final class ModelConvictions {
         }
     }
 
-    final ModelAttendance attendance = new ModelAttendance();
+    final ModelAvailability attendance = new ModelAvailability();
 
     private final ModelMembers members;
     private final List<Entry> entries = new ArrayList<>();
@@ -232,7 +232,7 @@ final class ModelConvictions {
                 Optional.ofNullable(members.successors().get(offence.key())).filter(unused -> isNewest(entry)));
     }
 
-    void compare(BatchExecutor executor, Differences found) {
+    void compare(BatchExecutor executor, FirstDifference found) {
         FaultRecord expected = record();
         FaultRecord actual = executor.faultRecord();
         found.expect("the list of convictions", expected.convictions(), actual.convictions());

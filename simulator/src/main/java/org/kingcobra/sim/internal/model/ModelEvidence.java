@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.receipt.CoseReceipt;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
-import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.AccusationProto;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.EvidenceProto;
@@ -50,7 +50,7 @@ final class ModelEvidence {
         this.members = members;
     }
 
-    void executed(Execution batch) {
+    void executed(BatchOutcome batch) {
         results.put(
                 batch.sequence(),
                 List.of(batch.chainHead().bytes(), batch.tree().root().bytes()));
@@ -143,7 +143,7 @@ final class ModelEvidence {
     }
 
     private Offence judgeReply(ByteString bytes) throws InvalidProtocolBufferException {
-        SignedReply reply = Wire.parse(SignedReply.getDefaultInstance(), bytes);
+        SignedReply reply = BoundedProtoParser.parse(SignedReply.getDefaultInstance(), bytes);
         Attestation batch = SignedReplies.attestationOf(reply);
         require(batch.getGroup().equals(keys.get().group().bytes()), CoreRefusal.REPLY_OF_ANOTHER_GROUP);
         Optional<ClientId> signer = members.newest()

@@ -376,7 +376,7 @@ final class ModelMembers {
         configurationBegins = changeBegins;
     }
 
-    void compare(BatchExecutor executor, Differences found) {
+    void compare(BatchExecutor executor, FirstDifference found) {
         MembershipChange actual = executor.newestMembership();
         long next = executor.sequence() + 1;
         found.expect(

@@ -80,7 +80,7 @@ final class ModelStorageLimit {
         require(holders >= newest.size().quorum(), CoreRefusal.STORAGE_LIMIT_LACKS_A_QUORUM);
     }
 
-    void compare(BatchExecutor executor, Differences found) {
+    void compare(BatchExecutor executor, FirstDifference found) {
         found.expect("the storage limit", bytesMax, executor.storage().bytesMax());
         found.expect(
                 "the assumed heap",

@@ -262,7 +262,7 @@ final class ModelVersions {
     }
 
     /** An executor whose mounts never change runs them without a record, so only a record is compared. */
-    void compare(BatchExecutor executor, Predicate<ClientId> hasAnnouncedHeap, Differences found) {
+    void compare(BatchExecutor executor, Predicate<ClientId> hasAnnouncedHeap, FirstDifference found) {
         if (!isRecorded) {
             return;
         }

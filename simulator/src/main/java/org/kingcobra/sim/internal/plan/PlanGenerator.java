@@ -48,16 +48,16 @@ public final class PlanGenerator {
     private static final List<Behaviour> EXPLOITING_CRASHES = List.of(Behaviour.RECANTING, Behaviour.HOARDER);
 
     private final RandomStream random;
-    private final Swarm swarm;
+    private final SwarmParameters swarm;
     private final List<Fault> faults = new ArrayList<>();
     private final List<Long> moments = new ArrayList<>();
 
-    private PlanGenerator(RandomStream random, Swarm swarm) {
+    private PlanGenerator(RandomStream random, SwarmParameters swarm) {
         this.random = random;
         this.swarm = swarm;
     }
 
-    public static FaultPlan generate(RandomStream random, Swarm swarm) {
+    public static FaultPlan generate(RandomStream random, SwarmParameters swarm) {
         PlanGenerator plans = new PlanGenerator(random, swarm);
         plans.faults.add(new Links(TimeSpan.ever(), swarm.links()));
         plans.addByzantineReplicas();
@@ -267,7 +267,7 @@ public final class PlanGenerator {
      * Adds faults that exceed a replica's limits to some plans. A Byzantine replica floods a peer, and up to all clocks show a
      * wrong date.
      */
-    public static FaultPlan withExcesses(RandomStream random, Swarm swarm, FaultPlan plan) {
+    public static FaultPlan withExcesses(RandomStream random, SwarmParameters swarm, FaultPlan plan) {
         PlanGenerator plans = new PlanGenerator(random, swarm);
         plans.faults.addAll(plan.faults());
         for (Fault fault : plan.faults()) {
@@ -289,7 +289,7 @@ public final class PlanGenerator {
     }
 
     /** Lets one disk rot in most plans. The checks of the workload must not read the maps of replicas. */
-    public static FaultPlan withRot(RandomStream random, Swarm swarm, FaultPlan plan) {
+    public static FaultPlan withRot(RandomStream random, SwarmParameters swarm, FaultPlan plan) {
         PlanGenerator plans = new PlanGenerator(random, swarm);
         plans.faults.addAll(plan.faults());
         int replicaId = plans.replicaId();

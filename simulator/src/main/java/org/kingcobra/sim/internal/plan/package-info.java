@@ -1,8 +1,8 @@
 /**
  * Generates the random faults of a simulated run, and simplifies them when a failure is shrunk.
  *
- * <p>Start reading at {@link PlanGenerator}. Its probabilities come from a {@link Swarm}, which differs from run to run
- * (swarm testing). {@link FaultSimplifier} proposes milder variants of a fault.
+ * <p>Start reading at {@link PlanGenerator}. Its probabilities come from a {@link SwarmParameters}, which differs from
+ * run to run (swarm testing). {@link FaultSimplifier} proposes milder variants of a fault.
  *
  * <p>The same seed always produces the same plan. This package is internal and may change in any release.
  */

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.internal.plan.SwarmParameters;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
@@ -37,7 +37,7 @@ public final class AccidentsWorkload implements StandaloneWorkload {
         int groups = 0;
         for (; groups < scenario.load().operationsPerClient() && found.isEmpty(); groups++) {
             found = FolderAccidents.run(
-                    random, Swarm.draw(random, scenario.replicas(), 0).settings(), marks::reach);
+                    random, SwarmParameters.draw(random, scenario.replicas(), 0).settings(), marks::reach);
         }
         Digest trace = Digest.hasher().add(random.nextLong()).digest(); // Every message has consumed a random number.
         return new SimReport(

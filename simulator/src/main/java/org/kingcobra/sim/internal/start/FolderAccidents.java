@@ -34,7 +34,7 @@ import org.kingcobra.sim.report.Mark;
  * the group may get several histories. The other invariants hold for one history only. So this group orders nothing,
  * and only its starts are run and judged.
  */
-public final class FolderAccidents implements BootSite {
+public final class FolderAccidents implements BootMachines {
     private static final List<Integer> VOTERS = List.of(4, 4, 4, 4, 5, 6, 7);
     private static final int ACCIDENTS = 3;
 
@@ -94,7 +94,7 @@ public final class FolderAccidents implements BootSite {
     private Configuration configuration;
     private Optional<Digest> namedHistoryId = Optional.empty();
     private boolean isCalm;
-    private Optional<String> breach = Optional.empty();
+    private Optional<String> violation = Optional.empty();
 
     private FolderAccidents(RandomStream random, OrderSettings timers, Consumer<Mark> marks) {
         this.random = random;
@@ -127,21 +127,21 @@ public final class FolderAccidents implements BootSite {
     }
 
     /**
-     * Generates a group and its accidents, and runs them. The result is the first breach of {@code safe-start}, with
+     * Generates a group and its accidents, and runs them. The result is the first violation of {@code safe-start}, with
      * the story as its details.
      */
     public static Optional<Violation> run(RandomStream random, OrderSettings timers, Consumer<Mark> marks) {
         FolderAccidents accidents = new FolderAccidents(random, timers, marks);
         accidents.startAll();
         Accident last = Accident.RESTART;
-        for (int count = 0; count < ACCIDENTS && accidents.breach.isEmpty(); count++) {
+        for (int count = 0; count < ACCIDENTS && accidents.violation.isEmpty(); count++) {
             last = last == Accident.ALL_VOLUMES_MISSING && random.below(3) > 0
                     ? Accident.VOLUMES_BACK
                     : random.pick(RANDOM_ACCIDENTS);
             accidents.happen(last);
             accidents.startAll();
         }
-        return accidents.breach.map(what ->
+        return accidents.violation.map(what ->
                 new Violation(SAFE_START, accidents.queue.nowMicros(), Violation.NOWHERE, 0, what, accidents.story));
     }
 
@@ -273,7 +273,7 @@ public final class FolderAccidents implements BootSite {
     private void runFor(long micros) {
         long untilMicros = queue.nowMicros() + micros;
         boolean more = true;
-        while (more && breach.isEmpty()) {
+        while (more && violation.isEmpty()) {
             more = queue.runNext(untilMicros);
         }
     }
@@ -401,7 +401,7 @@ public final class FolderAccidents implements BootSite {
 
     @Override
     public void violate(int replicaId, String what) {
-        breach = breach.or(() -> Optional.of("replica " + replicaId + " of a group that only starts: " + what));
+        violation = violation.or(() -> Optional.of("replica " + replicaId + " of a group that only starts: " + what));
     }
 
     @Override

@@ -17,8 +17,8 @@ final class PeerFrames {
     /** @param isProven whether the announcement holds a true proof of that history */
     private record Claim(Optional<Digest> historyId, boolean isProven) {}
 
-    private final BootSite site;
-    private final Foundings foundings;
+    private final BootMachines site;
+    private final BootstrapOracle oracle;
     private final int replicaId;
     private final ByteString token;
     private final GroupSize genesis;
@@ -33,12 +33,12 @@ final class PeerFrames {
 
     private boolean showsEarlierBoot;
 
-    PeerFrames(BootSite site, Foundings foundings, int replicaId, ByteString token) {
+    PeerFrames(BootMachines site, BootstrapOracle oracle, int replicaId, ByteString token) {
         this.site = site;
-        this.foundings = foundings;
+        this.oracle = oracle;
         this.replicaId = replicaId;
         this.token = token;
-        this.genesis = foundings.voters().size();
+        this.genesis = oracle.voters().size();
     }
 
     void token(int peer, ByteString sent) {
@@ -52,7 +52,7 @@ final class PeerFrames {
         ByteString first = answer.getFirstToken();
         if (peer < genesis.n()) {
             answers.put(peer, first.equals(token) && answer.getIsComplete());
-            showsEarlierBoot |= !first.equals(token) && foundings.isTokenOf(replicaId, first);
+            showsEarlierBoot |= !first.equals(token) && oracle.isTokenOf(replicaId, first);
         }
     }
 
@@ -62,7 +62,7 @@ final class PeerFrames {
                 : Optional.empty();
         boolean isProven = historyId.isPresent()
                 && FoundingProof.decode(frame.getFounding())
-                        .filter(proof -> foundings.proves(proof, historyId.get()))
+                        .filter(proof -> oracle.proves(proof, historyId.get()))
                         .isPresent();
         claims.put(peer, new Claim(historyId, isProven));
     }

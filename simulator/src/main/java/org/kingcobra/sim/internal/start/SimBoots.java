@@ -28,7 +28,7 @@ import org.kingcobra.sim.report.Mark;
 /**
  * The simulator's shell around {@link Startup}: nobody sets a folder up, and the replicas find their history as on the
  * network. Two processes that reach each other have a link, which delivers its frames in order until it closes. {@link
- * StartCheck} judges each correct process, and {@link FalseStart} speaks for the others.
+ * StartCheck} judges each correct process, and {@link ByzantineStartup} speaks for the others.
  */
 public final class SimBoots {
     private static final int TICKS_PER_TIMEOUT = 16;
@@ -37,21 +37,21 @@ public final class SimBoots {
     /** The mean delay of a link is a leader timeout divided by one of these. */
     private static final List<Integer> DELAYS_PER_TIMEOUT = List.of(1_000, 1_000, 1_000, 100, 16);
 
-    private final BootSite site;
+    private final BootMachines site;
     private final RandomStream random;
     private final long timeoutMicros;
-    private final Foundings foundings;
-    private final FalseStart faulty;
+    private final BootstrapOracle oracle;
+    private final ByzantineStartup faulty;
     private final List<BootFolder> folders;
     private final TreeMap<Integer, BootProcess> processes = new TreeMap<>();
     private boolean isTicking;
 
-    public SimBoots(BootSite site, RandomStream random) {
+    public SimBoots(BootMachines site, RandomStream random) {
         this.site = site;
         this.random = random;
         this.timeoutMicros = site.settings(0).timers().leaderTimeoutMicros();
-        this.foundings = new Foundings(site);
-        this.faulty = new FalseStart(site, foundings, random);
+        this.oracle = new BootstrapOracle(site);
+        this.faulty = new ByzantineStartup(site, oracle, random);
         this.folders = new ArrayList<>(Collections.nCopies(site.machines(), BootFolder.EMPTY));
     }
 
@@ -89,7 +89,7 @@ public final class SimBoots {
         BootFolder found = folder(replicaId);
         ByteString nonce = Digest.hasher().add(random.nextLong()).digest().bytes();
         BootRecord record = BootRecords.atStart(self, found.contents(), nonce);
-        StartCheck check = new StartCheck(site, foundings, self, record);
+        StartCheck check = new StartCheck(site, oracle, self, record);
         boolean isRefused = BootRecords.refusal(self, record).isPresent();
         check.opens(found, isRefused);
         if (!isRefused && (found.record().equals(Optional.of(record)) || site.takesWrite(replicaId))) {

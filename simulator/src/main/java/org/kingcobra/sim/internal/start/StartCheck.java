@@ -32,8 +32,8 @@ import org.kingcobra.sim.report.Mark;
  * effect. These checks hold under any number of faults.
  */
 final class StartCheck {
-    private final BootSite site;
-    private final Foundings foundings;
+    private final BootMachines site;
+    private final BootstrapOracle oracle;
     private final Startup.Settings self;
     private final int id;
     private final PeerFrames peers;
@@ -59,19 +59,19 @@ final class StartCheck {
     private boolean hasStarted;
     private boolean isOrdering;
 
-    StartCheck(BootSite site, Foundings foundings, Startup.Settings self, BootRecord record) {
+    StartCheck(BootMachines site, BootstrapOracle oracle, Startup.Settings self, BootRecord record) {
         this.site = site;
-        this.foundings = foundings;
+        this.oracle = oracle;
         this.self = self;
         this.id = self.replicaId();
         this.record = record;
-        this.peers = new PeerFrames(site, foundings, id, record.getToken());
+        this.peers = new PeerFrames(site, oracle, id, record.getToken());
         this.startMicros = site.nowMicros(id);
     }
 
-    private void expect(boolean holds, String breach) {
+    private void expect(boolean holds, String violation) {
         if (!holds && !site.isByzantine(id)) {
-            site.violate(id, breach);
+            site.violate(id, violation);
         }
     }
 
@@ -90,8 +90,8 @@ final class StartCheck {
         } else {
             boolean mayBeFirst = !found.isDamaged()
                     && found.loggedHistoryId().isEmpty()
-                    && foundings.voters().isVoter(id);
-            expect(foundings.recordToken(id, record.getToken()), "its new record has an old token");
+                    && oracle.voters().isVoter(id);
+            expect(oracle.recordToken(id, record.getToken()), "its new record has an old token");
             expect(
                     record.getVerdict() == (mayBeFirst ? Verdict.PENDING : Verdict.LATER),
                     "its new record has the wrong verdict " + record.getVerdict());
@@ -193,7 +193,7 @@ final class StartCheck {
 
     private void answers(int peer, LinkWitness answer) {
         owedAnswer.remove(peer);
-        if (foundings.voters().isVoter(peer)) {
+        if (oracle.voters().isVoter(peer)) {
             expect(
                     !answer.getFirstToken().isEmpty() && answer.getFirstToken().equals(record.getWitnessed(peer)),
                     "it answers a peer with a token that is not the first on its disk");
@@ -214,7 +214,7 @@ final class StartCheck {
                                         && accepted.accept().equals(vote)));
         expect(isLogged, "it sends a " + vote.kind() + " of the founding that is not on its disk");
         if (!isCopy) {
-            foundings.voted(record.getToken(), vote);
+            oracle.voted(record.getToken(), vote);
         }
     }
 
@@ -257,10 +257,10 @@ final class StartCheck {
             return Optional.empty();
         }
         Optional<FoundingProof> proof = FoundingProof.decode(changed.getFounding())
-                .filter(stored -> foundings.proves(stored, new Digest(changed.getHistory())));
+                .filter(stored -> oracle.proves(stored, new Digest(changed.getHistory())));
         expect(proof.isPresent(), "it stores a proof by which no quorum has founded its history");
-        proof.filter(stored -> !site.isByzantine(id)).ifPresent(stored -> foundings.believed(id, stored));
-        return proof.flatMap(stored -> foundings.founders(stored.tokens()));
+        proof.filter(stored -> !site.isByzantine(id)).ifPresent(stored -> oracle.believed(id, stored));
+        return proof.flatMap(stored -> oracle.founders(stored.tokens()));
     }
 
     private boolean hasReasonForLater() {
@@ -330,7 +330,7 @@ final class StartCheck {
                 "its file of the first boot does not fit its verdict");
         hasStarted = true;
         if (!site.isByzantine(id)) {
-            foundings.started(id, historyId, record.getToken(), folder.hasFirstBootFile());
+            oracle.started(id, historyId, record.getToken(), folder.hasFirstBootFile());
         }
     }
 

@@ -15,7 +15,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
@@ -194,9 +194,9 @@ public final class Timeline implements Observer {
         compared(new Moment(event.atMicros(), event.replicaId(), Kind.EXECUTES, what + events), event.sequence(), head);
     }
 
-    private String events(Execution execution) {
+    private String events(BatchOutcome execution) {
         StringBuilder lines = new StringBuilder();
-        for (Execution.Answer answer : execution.leaves()) {
+        for (BatchOutcome.Answer answer : execution.leaves()) {
             if (text.isPresent() && answer.topic().isPresent()) {
                 String topic = answer.topic().get();
                 lines.append("\npublishes ")
@@ -206,7 +206,7 @@ public final class Timeline implements Observer {
         return lines.toString();
     }
 
-    private static ByteString payload(Execution.Answer event) {
+    private static ByteString payload(BatchOutcome.Answer event) {
         try {
             return Leaf.parseFrom(event.leaf()).getEvent().getPayload();
         } catch (InvalidProtocolBufferException e) {

@@ -20,7 +20,7 @@ import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.Violations;
-import org.kingcobra.sim.internal.workload.LinearRegisters.Register;
+import org.kingcobra.sim.internal.workload.RegisterLinearizabilityCheck.Register;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Size;
@@ -74,7 +74,7 @@ public final class RegisterWorkload extends SingleServiceWorkload {
 
     @Override
     List<Check> invariants(Violations findings, Order order) {
-        return List.of(new LinearRegisters(findings, order));
+        return List.of(new RegisterLinearizabilityCheck(findings, order));
     }
 
     /** Sends operations on registers. Half of its requests are fast reads. */

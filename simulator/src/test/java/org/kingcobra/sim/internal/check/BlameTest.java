@@ -10,7 +10,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ReplicaKey;
@@ -30,12 +30,12 @@ class BlameTest {
 
     private SignedReply reply(int replica, long sequence, String leaf) {
         ByteString bytes = ByteString.copyFromUtf8(leaf);
-        Execution.Answer answer = new Execution.Answer(Optional.empty(), Optional.empty(), bytes);
-        Execution execution = new Execution(
+        BatchOutcome.Answer answer = new BatchOutcome.Answer(Optional.empty(), Optional.empty(), bytes);
+        BatchOutcome execution = new BatchOutcome(
                 sequence,
                 Digest.of(bytes),
                 List.of(answer),
-                Execution.tree(fixture.genesis.groupId(), sequence, List.of(answer)));
+                BatchOutcome.tree(fixture.genesis.groupId(), sequence, List.of(answer)));
         ByteString attestation = SignedReplies.attestation(fixture.genesis, replica, execution);
         return SignedReplies.reply(
                 execution, 0, attestation, SignedReplies.sign(fixture.replicas.get(replica), attestation));

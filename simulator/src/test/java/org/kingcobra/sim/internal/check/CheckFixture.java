@@ -17,10 +17,10 @@ import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
@@ -176,13 +176,13 @@ final class CheckFixture {
         }
     }
 
-    Execution apply(int replicaId, ByteString... batch) {
+    BatchOutcome apply(int replicaId, ByteString... batch) {
         return executors
                 .get(replicaId)
                 .apply(new DecidedBatch(executors.get(replicaId).sequence() + 1, List.of(batch)));
     }
 
-    void publish(int replicaId, List<ByteString> batch, Execution execution) {
+    void publish(int replicaId, List<ByteString> batch, BatchOutcome execution) {
         List<ByteString> copied = batch.stream()
                 .map(ByteString::toByteArray)
                 .map(UnsafeByteOperations::unsafeWrap)
@@ -191,10 +191,10 @@ final class CheckFixture {
     }
 
     /** The same execution with other leaves. */
-    static Execution saying(Execution execution, List<ByteString> leaves) {
-        List<Execution.Answer> answers = new ArrayList<>();
+    static BatchOutcome saying(BatchOutcome execution, List<ByteString> leaves) {
+        List<BatchOutcome.Answer> answers = new ArrayList<>();
         for (int i = 0; i < leaves.size(); i++) {
-            answers.add(new Execution.Answer(
+            answers.add(new BatchOutcome.Answer(
                     execution
                             .leaves()
                             .get(Math.min(i, execution.leaves().size() - 1))
@@ -202,7 +202,7 @@ final class CheckFixture {
                     Optional.empty(),
                     leaves.get(i)));
         }
-        return new Execution(execution.sequence(), execution.chainHead(), answers, new MerkleTree(leaves));
+        return new BatchOutcome(execution.sequence(), execution.chainHead(), answers, new MerkleTree(leaves));
     }
 
     List<Violation> end() {
@@ -270,7 +270,7 @@ final class CheckFixture {
 
     /** Ends the run and demands that these were violated, and no others. */
     void expect(InvariantId... invariants) {
-        nowMicros += Completeness.REPORTED_WITHIN_MICROS;
+        nowMicros += FaultReportingCheck.REPORTED_WITHIN_MICROS;
         List<Violation> violations = end();
         assertEquals(Set.of(invariants), ids(violations), violations.toString());
     }

@@ -25,7 +25,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Incarnation;
@@ -65,7 +65,7 @@ class ChecksTest {
                 new Answered(fixture.nowMicros, 4, new OperationId(client.id(), first), replies, ByteString.EMPTY));
     }
 
-    private static ByteString leaf(Execution execution, int index) {
+    private static ByteString leaf(BatchOutcome execution, int index) {
         return execution.leaves().get(index).leaf();
     }
 
@@ -130,13 +130,13 @@ class ChecksTest {
     void anOperationWithAnotherResultTheSecondTimeWasExecutedTwice() {
         ByteString envelope = fixture.signed(fixture.alice, 1, 1);
         fixture.executeEverywhere(envelope);
-        Execution again = fixture.apply(0, envelope);
+        BatchOutcome again = fixture.apply(0, envelope);
         fixture.publish(0, List.of(envelope), CheckFixture.saying(again, List.of(oneMore(again))));
         assertEquals(EXACTLY_ONCE, fixture.checks.violations().get(0).invariant());
     }
 
     /** The reply that the counter would give had it counted once more. */
-    private static ByteString oneMore(Execution execution) {
+    private static ByteString oneMore(BatchOutcome execution) {
         int size = leaf(execution, 0).size();
         byte[] bytes = leaf(execution, 0).toByteArray();
         bytes[size - 1]++; // the last character of the result
@@ -146,8 +146,8 @@ class ChecksTest {
     @Test
     void aResultThatTheModelDoesNotPredictIsFound() {
         ByteString envelope = fixture.signed(fixture.alice, 1, 1);
-        Execution honest = fixture.apply(0, envelope);
-        Execution wrong = CheckFixture.saying(honest, List.of(oneMore(honest)));
+        BatchOutcome honest = fixture.apply(0, envelope);
+        BatchOutcome wrong = CheckFixture.saying(honest, List.of(oneMore(honest)));
         fixture.publish(0, List.of(envelope), wrong);
         fixture.execute(1, envelope);
         fixture.execute(2, envelope);

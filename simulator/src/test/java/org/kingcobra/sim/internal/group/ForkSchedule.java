@@ -28,7 +28,7 @@ import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.byzantine.Votes;
-import org.kingcobra.sim.internal.check.SignedVotes;
+import org.kingcobra.sim.internal.check.EquivocationCheck;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
@@ -73,7 +73,8 @@ final class ForkSchedule {
 
     private final RandomStream random;
     private final List<Node> nodes = new ArrayList<>();
-    private final SignedVotes signed = new SignedVotes(replicaId -> !faulty.contains(replicaId), violations::add);
+    private final EquivocationCheck signed =
+            new EquivocationCheck(replicaId -> !faulty.contains(replicaId), violations::add);
 
     /** The batches that honest replicas have executed, by sequence and replica. */
     private final Table<Long, Integer, Set<List<Digest>>> executed = HashBasedTable.create();

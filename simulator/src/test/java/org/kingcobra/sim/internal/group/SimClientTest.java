@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.sim.check.Observer;
@@ -139,7 +139,7 @@ class SimClientTest {
     @Test
     void aClientThatMissedAllAnswersRecallsThem() {
         boolean[] deaf = {true};
-        List<Execution.Answer> recalled = new ArrayList<>();
+        List<BatchOutcome.Answer> recalled = new ArrayList<>();
         int client = 4;
         group.network().setReachability((from, to) -> !(deaf[0] && to == client));
         group.after(300_000, () -> deaf[0] = false);

@@ -19,7 +19,7 @@ import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.group.FaultEpisodes;
 import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
-import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.internal.plan.SwarmParameters;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.Scenario;
 
@@ -52,11 +52,11 @@ final class Adversary {
     /** Generates a plan with the common generator. One further replica id stands for a standby or a successor. */
     static Scenario withFaults(Scenario scenario, int founders) {
         RandomStream random = RandomStream.named(scenario.seed(), "scenario");
-        Swarm drawn = Swarm.draw(random, founders, 0);
+        SwarmParameters drawn = SwarmParameters.draw(random, founders, 0);
         SortedSet<FaultKind> kinds = new TreeSet<>(drawn.enabled());
         kinds.addAll(List.of(FaultKind.BYZANTINE, FaultKind.DISK));
         kinds.remove(FaultKind.CLIENT);
-        Swarm swarm = new Swarm(
+        SwarmParameters swarm = new SwarmParameters(
                 founders + 1, 0, 0, kinds, drawn.incidents(), PLAN_MICROS, OrderSettings.DEFAULT, drawn.links());
         return scenario.healingAt(PLAN_MICROS)
                 .with(new FaultPlan(PlanGenerator.generate(random, swarm).faults().stream()

@@ -49,7 +49,7 @@ final class BackupChecks {
     private static final int ALTERATIONS = 2;
 
     /** {@link Hotfix#OF_ANSWERS} changes the answer to this query. */
-    private static final RequestedOperation STAMPS = RequestDraws.named(new ListStamps());
+    private static final RequestedOperation STAMPS = FactoringRequestGenerator.named(new ListStamps());
 
     private final GroupDriver group;
     private final RandomStream random;
@@ -119,7 +119,7 @@ final class BackupChecks {
         long answered = group.oracle.reference().sequence();
         Backups.Backup backup = take(file);
         group.awaitRest();
-        Breach.unless(
+        InvariantViolationException.unless(
                 backup.sequence() >= answered && backup.bytes() == Files.size(file),
                 TRUE_RECORDS,
                 "%s lacks batch %s, or has another size",
@@ -175,14 +175,14 @@ final class BackupChecks {
                             Long.MAX_VALUE)
                     .take(file, Duration.ZERO);
         } catch (IOException e) {
-            Breach.unless(
+            InvariantViolationException.unless(
                     before.equals(
                             Set.copyOf(MoreFiles.listFiles(group.founding().keyFolder()))),
                     TRUE_RECORDS,
                     "a failed backup leaves or removes a file");
             return;
         }
-        throw new Breach(TRUE_RECORDS, "a backup is taken " + when);
+        throw new InvariantViolationException(TRUE_RECORDS, "a backup is taken " + when);
     }
 
     /** A restore executes the batches after the checkpoint again, and must warn if the release answers them differently. */
@@ -193,7 +193,7 @@ final class BackupChecks {
                 .filter(each -> each.execution().sequence() <= last)
                 .flatMap(each -> each.calls().stream())
                 .anyMatch(call -> call.request().equals(STAMPS) && call.reply().isDone())) {
-            Breach.unless(
+            InvariantViolationException.unless(
                     warnsOfRelease(stored.restore(group.oracle.release(Factoring.NEWEST, Hotfix.OF_ANSWERS))),
                     TRUE_RECORDS,
                     "a copy is restored with other answers, and without a warning");
@@ -212,7 +212,7 @@ final class BackupChecks {
         } catch (IOException | MalformedStateException e) {
             return;
         }
-        throw new Breach(TRUE_RECORDS, what + " is accepted");
+        throw new InvariantViolationException(TRUE_RECORDS, what + " is accepted");
     }
 
     private void checkSource(Path source, long sequence) throws IOException, MalformedStateException {
@@ -223,7 +223,7 @@ final class BackupChecks {
 
         StoredGroup.Restored restored = stored.restore(mounts);
         Configuration newest = stored.group().chain().newest();
-        Breach.unless(
+        InvariantViolationException.unless(
                 StoredGroup.isAt(source)
                         && restored.historyId().equals(group.historyId())
                         && stored.group().services().equals(GroupRecord.servicesOf(mounts))
@@ -231,7 +231,7 @@ final class BackupChecks {
                         && group.config().chain().numbered(newest.number()).equals(Optional.of(newest)),
                 TRUE_RECORDS,
                 "a copy of the group describes it falsely");
-        Breach.unless(
+        InvariantViolationException.unless(
                 restored.executor().sequence() == sequence
                         && stored.sequence() == sequence
                         && !warnsOfRelease(restored),
@@ -248,7 +248,7 @@ final class BackupChecks {
         Mount one = random.pick(mounts);
         BatchExecutor part = stored.restoreCheckpoint(List.of(one)).executor();
         ConsortiumOracle.Outcome then = group.oracle.outcomes().get(part.sequence());
-        Breach.unless(
+        InvariantViolationException.unless(
                 sequence - part.sequence() <= 3L * part.rules().checkpointInterval()
                         && (then == null
                                 || Objects.equals(
@@ -307,14 +307,16 @@ final class BackupChecks {
         long chosen = new StoredGroup(
                         List.of(lostFolders), Optional.of(GroupRecord.of(from.predecessor())), Optional.empty())
                 .sequence();
-        Breach.unless(chosen == from.sequence(), TRUE_RECORDS, "the lost group's folders claim batch %s", chosen);
+        InvariantViolationException.unless(
+                chosen == from.sequence(), TRUE_RECORDS, "the lost group's folders claim batch %s", chosen);
         try {
-            throw new Breach(
+            throw new InvariantViolationException(
                     TRUE_RECORDS,
                     "the folders of two groups pass for history "
                             + new StoredGroup(lostFolders).restore(mounts).historyId());
         } catch (MalformedStateException e) {
-            Breach.unless(String.valueOf(e.getMessage()).contains("several histories"), TRUE_RECORDS, "%s", e);
+            InvariantViolationException.unless(
+                    String.valueOf(e.getMessage()).contains("several histories"), TRUE_RECORDS, "%s", e);
         }
     }
 

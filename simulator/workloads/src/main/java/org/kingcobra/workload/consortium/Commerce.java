@@ -50,33 +50,38 @@ final class Commerce {
     private static final int HOSTILE_SELLERS = 3;
     private static final long SHOP_PRICE = 10;
 
-    private final Venue venue;
+    private final GroupUnderTest testedGroup;
     private final CommerceOracle oracle;
-    private final Merchants merchants;
+    private final CommerceClients merchants;
     private final RandomStream random;
 
     private final List<Identity> traders = new ArrayList<>();
     private final Identity bystander;
     private final Identity shop;
-    private final Hoarder hoarder;
-    private final SaleDraws sales;
+    private final LedgerFillingAttack fillingAttack;
+    private final TradeGenerator sales;
 
     /** Permits and funds the keys, and opens the market. */
-    Commerce(Venue venue, CommerceOracle oracle, String hostile, List<String> honest, RandomStream random) {
-        this.venue = venue;
+    Commerce(
+            GroupUnderTest testedGroup,
+            CommerceOracle oracle,
+            String hostile,
+            List<String> honest,
+            RandomStream random) {
+        this.testedGroup = testedGroup;
         this.oracle = oracle;
 
         this.random = random;
-        merchants = new Merchants(venue, oracle);
-        oracle.purses.parties.put(ClientId.AUTHORITY, "the authority");
-        bystander = permit(honest.get(0), venue.newKey());
+        merchants = new CommerceClients(testedGroup, oracle);
+        oracle.balances.parties.put(ClientId.AUTHORITY, "the authority");
+        bystander = permit(honest.get(0), testedGroup.newKey());
         permit(honest.get(0), ARBITER);
-        shop = permit(honest.get(1), venue.newKey());
+        shop = permit(honest.get(1), testedGroup.newKey());
         Stream.of(hostile, hostile, hostile, honest.get(1), honest.get(2), honest.get(2))
-                .forEach(party -> traders.add(permit(party, venue.newKey())));
-        hoarder = new Hoarder(merchants, venue.newKey(), random);
-        venue.permit(hostile, hoarder.key()).orThrow();
-        sales = new SaleDraws(merchants, traders, random);
+                .forEach(party -> traders.add(permit(party, testedGroup.newKey())));
+        fillingAttack = new LedgerFillingAttack(merchants, testedGroup.newKey(), random);
+        testedGroup.permit(hostile, fillingAttack.key()).orThrow();
+        sales = new TradeGenerator(merchants, traders, random);
         open();
     }
 
@@ -100,14 +105,14 @@ final class Commerce {
     }
 
     private Identity permit(String party, Identity key) {
-        venue.permit(party, key).orThrow();
-        oracle.purses.parties.put(key.id(), party);
+        testedGroup.permit(party, key).orThrow();
+        oracle.balances.parties.put(key.id(), party);
         return key;
     }
 
     /** The hoarder owns nearly all money, so no other key can afford the deposit for a scarce escrow. */
     private void open() {
-        merchants.govern(new MintAmount(100_000_000, hoarder.key().id()));
+        merchants.govern(new MintAmount(100_000_000, fillingAttack.key().id()));
         merchants.govern(new MintAmount(10_000, bystander.id()));
         for (int number = 1; number <= SHOP.number(); number++) {
             TypeId type = new TypeId(number);
@@ -115,7 +120,7 @@ final class Commerce {
         }
         for (Identity key : Iterables.concat(traders, List.of(shop))) {
             merchants.demand(bystander, new Money.Pay(key.id(), 200L + random.below(200)));
-            merchants.demand(key, new Join("member", Optional.of(ModelPurses.LEAST_BOND + random.below(60))));
+            merchants.demand(key, new Join("member", Optional.of(ModelBalances.LEAST_BOND + random.below(60))));
         }
         for (int i = 0; i <= HOSTILE_SELLERS; i++) {
             merchants.demand(
@@ -134,7 +139,7 @@ final class Commerce {
     }
 
     void step() {
-        venue.partyKeys().forEach((party, key) -> oracle.purses.parties.put(key.id(), party));
+        testedGroup.partyKeys().forEach((party, key) -> oracle.balances.parties.put(key.id(), party));
         Identity trader = random.pick(traders);
         switch (random.below(40)) {
             case 0 -> merchants.govern(new MintAmount(1L + random.below(300), anyKey()));
@@ -150,7 +155,7 @@ final class Commerce {
     /** Members, orders and cases that exist must keep their terms. */
     private void changeCourtRule() {
         switch (random.below(3)) {
-            case 0 -> merchants.setCourtRule("bond", ModelPurses.LEAST_BOND / 2 * (1 + random.below(3)));
+            case 0 -> merchants.setCourtRule("bond", ModelBalances.LEAST_BOND / 2 * (1 + random.below(3)));
             case 1 -> merchants.setCourtRule("feePerSeat", 1L + random.below(2));
             default -> merchants.setCourtRule("responseSeconds", random.pick(List.of(1_800, 3_600, 7_200)));
         }
@@ -159,26 +164,26 @@ final class Commerce {
     private ClientId anyKey() {
         return random.below(2) == 0
                 ? random.pick(traders).id()
-                : random.pick(oracle.purses.parties.keySet().stream()
+                : random.pick(oracle.balances.parties.keySet().stream()
                         .filter(key -> !key.equals(ClientId.AUTHORITY))
                         .toList());
     }
 
     private void revokeForAWhile(Identity client) {
-        String party = oracle.purses.partyOf(client.id());
-        if (venue.partyKeys().containsKey(party)) {
-            venue.callAs(party, AuthorityCommands.revoke(client.id()));
+        String party = oracle.balances.partyOf(client.id());
+        if (testedGroup.partyKeys().containsKey(party)) {
+            testedGroup.callAs(party, AuthorityCommands.revoke(client.id()));
             sales.step();
             collect(client.id());
-            venue.permit(party, client);
+            testedGroup.permit(party, client);
             merchants.send(bystander, new Money.Pay(client.id(), 150));
         }
     }
 
     /** Any party tries first, and then the one with the right. */
     private void collect(ClientId key) {
-        merchants.send(random.pick(List.copyOf(venue.partyKeys().values())), new Money.Collect(key));
-        Identity heir = venue.partyKeys().get(oracle.purses.partyOf(key));
+        merchants.send(random.pick(List.copyOf(testedGroup.partyKeys().values())), new Money.Collect(key));
+        Identity heir = testedGroup.partyKeys().get(oracle.balances.partyOf(key));
         if (heir == null) {
             merchants.govern(new Money.Collect(key));
         } else {
@@ -190,12 +195,12 @@ final class Commerce {
     void hoard() {
         oracle.expectHoarding(bystander.id());
         if (random.below(3) == 0) {
-            hoarder.fillParticipants();
+            fillingAttack.fillParticipants();
         }
         if (random.below(3) == 0) {
-            hoarder.fillEscrows();
+            fillingAttack.fillEscrows();
         }
-        hoarder.pinRolls(random.pick(List.of(bystander, shop)).id());
+        fillingAttack.pinRolls(random.pick(List.of(bystander, shop)).id());
         serveBystander();
     }
 
@@ -205,15 +210,15 @@ final class Commerce {
      */
     void serveBystander() {
         Reply minted = merchants.govern(new MintAmount(8_888, bystander.id()));
-        Breach.unless(minted.isDone(), PARTY_SHARES, "the parties cannot mint: %s", minted);
+        InvariantViolationException.unless(minted.isDone(), PARTY_SHARES, "the parties cannot mint: %s", minted);
 
         RequestId id =
                 merchants.demand(bystander, new Buy(SHOP, SHOP_PRICE, "order")).request();
         if (!oracle.market.sale(id).seller().equals(shop.id())) {
-            venue.advance(ModelSales.HOUR_MICROS);
+            testedGroup.advance(ModelSales.HOUR_MICROS);
         }
-        while (oracle.market.sale(id).dueMicros() <= venue.state().agreedTimeMicros()) {
-            venue.advance(1_000); // Other timers may come first.
+        while (oracle.market.sale(id).dueMicros() <= testedGroup.state().agreedTimeMicros()) {
+            testedGroup.advance(1_000); // Other timers may come first.
         }
         merchants.demand(bystander, new Money.Pay(shop.id(), 20L + 100L * random.below(80)));
         merchants.demand(shop, new Deliver(id, "goods"));
@@ -222,12 +227,12 @@ final class Commerce {
 
     /** No money may be stuck with a rotated key or an expelled party. */
     void close() {
-        for (ClientId key : List.copyOf(oracle.purses.parties.keySet())) {
-            if (!key.equals(ClientId.AUTHORITY) && ModelPurses.isRevoked(key, venue.state())) {
+        for (ClientId key : List.copyOf(oracle.balances.parties.keySet())) {
+            if (!key.equals(ClientId.AUTHORITY) && ModelBalances.isRevoked(key, testedGroup.state())) {
                 collect(key);
             }
         }
         serveBystander();
-        oracle.audit(venue);
+        oracle.audit(testedGroup);
     }
 }

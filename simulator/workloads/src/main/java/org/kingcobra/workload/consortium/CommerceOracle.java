@@ -83,7 +83,7 @@ final class CommerceOracle {
     /** A transfer of single cents from a key that no model follows. */
     record Dust(ClientId receiver, int cents) {}
 
-    final ModelPurses purses;
+    final ModelBalances balances;
     final ModelSales market;
 
     private final ModelJournal journal;
@@ -101,8 +101,8 @@ final class CommerceOracle {
     CommerceOracle(ModelJournal journal, SimReport.Marks marks) {
         this.journal = journal;
         this.marks = marks;
-        purses = new ModelPurses(journal);
-        market = new ModelSales(journal, purses);
+        balances = new ModelBalances(journal);
+        market = new ModelSales(journal, balances);
     }
 
     /** Notes the meaning of a payload before it is sent. */
@@ -145,11 +145,11 @@ final class CommerceOracle {
             applyTrade(client, request, reply, state);
             return Reply.DONE;
         });
-        Breach.unless(
+        InvariantViolationException.unless(
                 expected.statusName().equals(reply.statusName()),
                 CORRECT_REPLIES,
                 "a key of %s got %s instead of %s for %s",
-                purses.partyOf(client),
+                balances.partyOf(client),
                 reply.statusName(),
                 expected.statusName(),
                 request);
@@ -160,18 +160,18 @@ final class CommerceOracle {
 
     /** Checks {@code party-shares}: full tables may refuse only the escrows of a buyer that may be beyond its share. */
     private boolean mayBeRefused(ClientId client, Object request, Reply reply, BatchExecutor state) {
-        if (!purses.parties.containsKey(client) || request instanceof Mint) {
+        if (!balances.parties.containsKey(client) || request instanceof Mint) {
             return !reply.isDone();
         } else if (!reply.is(LedgerStatus.LEDGER_FULL) && !reply.is(LedgerStatus.TOO_MANY_ESCROWS)) {
             return false;
         }
-        Breach.unless(
+        InvariantViolationException.unless(
                 request instanceof Deliver goods
                         ? mayLackRoom(goods.request().buyer(), 1, state)
                         : request instanceof Buy && mayLackRoom(client, 0, state),
                 PARTY_SHARES,
                 "%s is within its share, and gets %s for %s",
-                purses.partyOf(client),
+                balances.partyOf(client),
                 reply,
                 request);
         return true;
@@ -191,22 +191,22 @@ final class CommerceOracle {
 
     private void applyPayment(ClientId client, Object request, BatchExecutor state) {
         if (request instanceof MintAmount mint) {
-            purses.mint(mint, state);
-        } else if (request instanceof Money.Pay pay && purses.parties.containsKey(client)) {
-            purses.pay(client, pay, state);
+            balances.mint(mint, state);
+        } else if (request instanceof Money.Pay pay && balances.parties.containsKey(client)) {
+            balances.pay(client, pay, state);
         } else if (request instanceof Money.Collect collect) {
-            purses.collect(client, collect.formerKey(), state);
+            balances.collect(client, collect.formerKey(), state);
         } else if (request instanceof Join join) {
-            purses.join(client, join);
+            balances.join(client, join);
         } else if (request instanceof ChangeSetting change) {
             (switch (change.name()) {
-                        case "bond" -> purses.leastBond;
+                        case "bond" -> balances.leastBond;
                         case "feePerSeat" -> market.feePerSeat;
                         default -> market.responseSeconds;
                     })
                     .set(Long.parseLong(change.value()));
         } else if (request instanceof Dust dust) {
-            purses.free.add(dust.receiver(), dust.cents());
+            balances.free.add(dust.receiver(), dust.cents());
         }
     }
 
@@ -252,7 +252,7 @@ final class CommerceOracle {
         market.nowMicros.set(state.agreedTimeMicros());
         for (Object event : events) {
             if (event instanceof Received received) {
-                purses.received(received.payment());
+                balances.received(received.payment());
             } else if (event instanceof RequestOpened opened && hasAdvanced) {
                 fail(due(opened.request().id(), ModelSales.SaleStage.ORDERED), /* isPassedOn= */ true, state);
             } else if (event instanceof RequestClosed closed && hasAdvanced) {
@@ -275,7 +275,7 @@ final class CommerceOracle {
         market.endDueWork(state.activeServices().values().stream()
                 .mapToLong(service -> service.nextDueMicros() - 1)
                 .reduce(state.agreedTimeMicros(), Math::min));
-        Breach.unless(settled.isEmpty(), DEADLINES_ARE_MET, "no event announces %s", settled);
+        InvariantViolationException.unless(settled.isEmpty(), DEADLINES_ARE_MET, "no event announces %s", settled);
         if (!sent.isEmpty() && (hasChanged || hasAdvanced)) {
             compareSales(state);
             compareMoney(state);
@@ -285,7 +285,7 @@ final class CommerceOracle {
 
     private ModelSales.Sale due(RequestId id, ModelSales.SaleStage stage) {
         ModelSales.Sale sale = market.sale(id);
-        Breach.unless(
+        InvariantViolationException.unless(
                 sale.stage() == stage && sale.dueMicros() <= market.nowMicros.get(),
                 DEADLINES_ARE_MET,
                 "a timer ends %s too early",
@@ -303,7 +303,7 @@ final class CommerceOracle {
         market.sales.forEach((id, sale) -> {
             // A dispute window is a delay, which a running clock lengthens by the age limit.
             long lateMicros = sale.stage() == ModelSales.SaleStage.DELIVERED ? ModelDelays.AGE_MICROS_MAX : 0;
-            Breach.unless(
+            InvariantViolationException.unless(
                     sale.dueMicros() > state.agreedTimeMicros() - lateMicros || hasOverdueWork(state),
                     DEADLINES_ARE_MET,
                     "%s outlasts its deadline",
@@ -338,23 +338,23 @@ final class CommerceOracle {
         LedgerService ledger = state.service(LedgerService.class);
         CourtService court = state.service(CourtService.class);
         boolean isIdle = !hasOverdueWork(state);
-        for (ClientId key : purses.parties.keySet()) {
+        for (ClientId key : balances.parties.keySet()) {
             expect(
                     "free and locked coins",
                     key,
-                    List.of(purses.free.of(key), market.escrowed(key)),
+                    List.of(balances.free.of(key), market.escrowed(key)),
                     List.of(ledger.balance(key), ledger.stake(key) - ledger.balance(key)));
-            Breach.unless(
-                    !isIdle || purses.owed.of(key) == 0,
+            InvariantViolationException.unless(
+                    !isIdle || balances.owed.of(key) == 0,
                     DEADLINES_ARE_MET,
                     "the court does not pay its debt to %s",
                     key);
-            if (purses.bonds.of(key) > 0) {
+            if (balances.bonds.of(key) > 0) {
                 MemberRecord record = court.record(key);
                 expect(
                         "the bond and its staked part",
                         key,
-                        List.of(purses.bonds.of(key), market.staked(key)),
+                        List.of(balances.bonds.of(key), market.staked(key)),
                         List.of(record.bond(), record.staked()));
             }
         }
@@ -369,13 +369,13 @@ final class CommerceOracle {
     }
 
     /** The rarer checks: the ledger's own audit, the supply of each type, and the sums that ended warranties must not leave behind. */
-    void audit(Venue venue) {
+    void audit(GroupUnderTest testedGroup) {
         expect(
                 "the audit",
                 "the ledger",
                 List.of(),
-                venue.state().service(LedgerService.class).audit());
-        for (TypeSupply supply : venue.read(new ListTypes(Optional.empty()))) {
+                testedGroup.state().service(LedgerService.class).audit());
+        for (TypeSupply supply : testedGroup.read(new ListTypes(Optional.empty()))) {
             expect(
                     "the sellers",
                     supply.type(),
@@ -387,23 +387,24 @@ final class CommerceOracle {
                             .toList(),
                     supply.providers().stream().sorted().toList());
         }
-        Breach.unless(
-                Services.entries(requireNonNull(venue.state().activeServices().get(Court.NAME)))
+        InvariantViolationException.unless(
+                Services.entries(requireNonNull(
+                                testedGroup.state().activeServices().get(Court.NAME)))
                         .noneMatch(entry -> entry.collection().startsWith("warranties")
                                 && entry.value().equals(0L)),
                 BOUNDED_RESOURCES,
                 "the court keeps a sum without warranties");
-        Breach.unless(
+        InvariantViolationException.unless(
                 market.sales.values().stream().anyMatch(sale -> sale.stage() == ModelSales.SaleStage.DISPUTED)
                         || Services.entries(requireNonNull(
-                                        venue.state().activeServices().get(Court.NAME)))
+                                        testedGroup.state().activeServices().get(Court.NAME)))
                                 .noneMatch(entry -> entry.collection().equals("fees")),
                 BOUNDED_RESOURCES,
                 "the court keeps the fees of a closed case");
     }
 
     private static void expect(String what, Object owner, Object expected, Object actual) {
-        Breach.unless(
+        InvariantViolationException.unless(
                 expected.equals(actual),
                 DEADLINES_ARE_MET,
                 "%s of %s should be %s instead of %s",

@@ -37,13 +37,13 @@ public final class CommerceWorkload implements StandaloneWorkload {
     @Override
     public SimReport run(Scenario scenario) {
         RandomStream random = RandomStream.named(scenario.seed(), NAME);
-        LoneGroup group = new LoneGroup(
+        SingleExecutorGroup group = new SingleExecutorGroup(
                 PARTIES, Commerce.mounts(random.pick(List.of(Commerce.FEW_ESCROWS, 1_000))), thrown -> false);
         SimReport.Marks marks = new SimReport.Marks();
         return group.report(scenario, marks, () -> {
-            JudgedGroup venue = new JudgedGroup(group, new CommerceOracle(new ModelJournal(), marks));
-            venue.advance(ModelSales.DAY_MICROS);
-            Commerce commerce = new Commerce(venue, venue.oracle(), HOSTILE, PARTIES.subList(0, 3), random);
+            JudgedGroup testedGroup = new JudgedGroup(group, new CommerceOracle(new ModelJournal(), marks));
+            testedGroup.advance(ModelSales.DAY_MICROS);
+            Commerce commerce = new Commerce(testedGroup, testedGroup.oracle(), HOSTILE, PARTIES.subList(0, 3), random);
             for (int step = 0; step < scenario.load().operationsPerClient(); step++) {
                 commerce.step();
                 switch (random.below(1_000)) {
@@ -59,14 +59,14 @@ public final class CommerceWorkload implements StandaloneWorkload {
         });
     }
 
-    private static void expelHostileParty(LoneGroup group) {
+    private static void expelHostileParty(SingleExecutorGroup group) {
         if (group.partyKeys().containsKey(HOSTILE)) {
             group.changeParty(HOSTILE, Optional.empty());
         }
     }
 
     /** Shows each batch to the oracle. */
-    private record JudgedGroup(LoneGroup group, CommerceOracle oracle) implements Venue {
+    private record JudgedGroup(SingleExecutorGroup group, CommerceOracle oracle) implements GroupUnderTest {
         @Override
         public BatchExecutor state() {
             return group.state();

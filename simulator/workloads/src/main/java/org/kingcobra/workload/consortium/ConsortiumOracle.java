@@ -42,9 +42,9 @@ import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.HistoryReplay;
@@ -64,7 +64,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.sim.check.InvariantId;
-import org.kingcobra.sim.internal.check.SignedProse;
+import org.kingcobra.sim.internal.check.ReplyProseCheck;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.workload.consortium.FactoringApi.Book;
@@ -86,7 +86,7 @@ final class ConsortiumOracle {
     private static final int SHOWN_CHARACTERS_MAX = 300;
 
     /** The true outcome of a batch, and the place of the models' journal after it. */
-    record Outcome(Execution execution, List<HistoryReplay.Call> calls, SortedMap<String, Digest> roots, int mark) {}
+    record Outcome(BatchOutcome execution, List<HistoryReplay.Call> calls, SortedMap<String, Digest> roots, int mark) {}
 
     /** The facts after one operation. */
     private record Facts(long nowMicros, ConfigurationChain chain, List<DueRun> dueRuns) {}
@@ -182,21 +182,22 @@ final class ConsortiumOracle {
                 .mapToLong(HistoryReplay.Call::agreedTimeMicros)
                 .max()
                 .orElseThrow();
-        Breach.unless(reference.agreedTimeMicros() == nowMicros, AGREED_TIME, "a recovery has changed agreed time");
+        InvariantViolationException.unless(
+                reference.agreedTimeMicros() == nowMicros, AGREED_TIME, "a recovery has changed agreed time");
     }
 
-    void executed(String replica, DecidedBatch batch, Execution execution, Function<ByteString, Envelope> reader) {
+    void executed(String replica, DecidedBatch batch, BatchOutcome execution, Function<ByteString, Envelope> reader) {
         if (batch.sequence() > reference.sequence()) {
             new Judging(batch).judge(batch.envelopes().stream().map(reader).toList());
         }
-        Execution expected = requireNonNull(outcomes.get(batch.sequence())).execution();
-        Breach.unless(
+        BatchOutcome expected = requireNonNull(outcomes.get(batch.sequence())).execution();
+        InvariantViolationException.unless(
                 execution.chainHead().equals(expected.chainHead()),
                 AGREEMENT,
                 "%s has other answers in batch %s than the newest release without restarts and reads",
                 replica,
                 batch.sequence());
-        Breach.unless(
+        InvariantViolationException.unless(
                 execution.steps() == expected.steps(),
                 AGREEMENT,
                 "%s counts %s steps in batch %s, and the newest release counts %s",
@@ -204,7 +205,7 @@ final class ConsortiumOracle {
                 execution.steps(),
                 batch.sequence(),
                 expected.steps());
-        Breach.unless(
+        InvariantViolationException.unless(
                 execution.checksums().equals(expected.checksums()),
                 AGREEMENT,
                 "%s has other writes in batch %s than the newest release, so a replay would refuse that release",
@@ -215,7 +216,7 @@ final class ConsortiumOracle {
     /** Compares a state of any batch. The first state of a recovered group follows no batch, and is checked by its use. */
     void checkState(BatchExecutor state, InvariantId invariant, String what) {
         Outcome then = outcomes.get(state.sequence());
-        Breach.unless(
+        InvariantViolationException.unless(
                 then == null
                         || (then.execution().chainHead().equals(state.chainHead())
                                 && then.roots().equals(state.stateRoots())),
@@ -237,14 +238,14 @@ final class ConsortiumOracle {
     /** Compares the drafts and timers that a tool lists from a state with the newest batch. */
     void checkListing(BatchExecutor state) {
         Service service = requireNonNull(state.activeServices().get(Factoring.NAME));
-        ModelBook drafts = model.book(Book.DRAFTS);
+        ModelIndexedMap drafts = model.book(Book.DRAFTS);
         List<StateEntry> expected = drafts.ids().stream()
                 .map(id -> new StateEntry(
                         Book.DRAFTS.mapName(),
                         Optional.of(id),
                         drafts.get(id, version).orElseThrow()))
                 .toList();
-        Breach.unless(
+        InvariantViolationException.unless(
                 Services.entries(service)
                                 .filter(entry -> entry.collection().equals(Book.DRAFTS.mapName()))
                                 .limit(expected.size())
@@ -266,13 +267,13 @@ final class ConsortiumOracle {
         } catch (UnfitServicesException e) {
             return;
         }
-        throw new Breach(RELEASE_IS_COMPATIBLE, "a replica would start with " + what);
+        throw new InvariantViolationException(RELEASE_IS_COMPATIBLE, "a replica would start with " + what);
     }
 
     /** Compares whether a subscriber would get the events of a topic. */
     void checkSubscriber(BatchExecutor state, ClientId reader, String topic) {
         boolean may = ModelEvents.mayRead(parties.requester(reader), topic, version);
-        Breach.unless(
+        InvariantViolationException.unless(
                 state.mayRead(reader, topic) == may,
                 CORRECT_REPLIES,
                 "%s %s the events of %s",
@@ -313,7 +314,7 @@ final class ConsortiumOracle {
         if (operation.service() == CoreCommands.TAG) {
             AuthorityCommandProto command = CoreModel.parse(operation.payload()).getAuthority();
             boolean isLimit = SettingChecks.changesLimit(command.getRequest());
-            if (isLimit || Personnel.handles(command.getRequest()) || commerce.judges(command.getRequest())) {
+            if (isLimit || PersonalDataService.handles(command.getRequest()) || commerce.judges(command.getRequest())) {
                 return given.is(CoreStatus.MALFORMED_COMMAND) || (isLimit && given.is(CoreStatus.REFUSED))
                         ? given
                         : parties.govern(command, call, () -> given);
@@ -322,10 +323,13 @@ final class ConsortiumOracle {
         return predict(operation, call, /* isRead= */ false);
     }
 
-    /** Whether the milestone that has sent the operation judges this reply. {@link ChangeChecks} knows which changes must be refused. */
+    /**
+     * Whether the milestone that has sent the operation judges this reply. {@link FlawedProposalChecks} knows which
+     * changes must be refused.
+     */
     private static boolean isCheckedElsewhere(RequestedOperation operation, Reply given) {
         if (operation.service() != CoreCommands.TAG) {
-            return Personnel.handles(operation.payload());
+            return PersonalDataService.handles(operation.payload());
         }
         CoreCommandProto core = CoreModel.parse(operation.payload());
         return switch (core.getAuthority().getCommandCase()) {
@@ -345,14 +349,14 @@ final class ConsortiumOracle {
         answers++;
         boolean knowsResult = expected.isDone() || !expected.result().isEmpty();
         if (!expected.equals(knowsResult ? actual : new Reply(actual.effective(), actual.status(), ByteString.EMPTY))) {
-            throw new Breach(
+            throw new InvariantViolationException(
                     CORRECT_REPLIES,
                     "in version " + version + ", a client of " + call.party() + " got " + actual.statusName() + " "
                             + shown(actual.result()) + " instead of " + expected.statusName() + " "
                             + shown(expected.result()) + " for " + shown(operation.payload()));
         } else if (!actual.isDone()) {
-            Breach.unless(
-                    knowsResult || !SignedProse.isIn(actual),
+            InvariantViolationException.unless(
+                    knowsResult || !ReplyProseCheck.isIn(actual),
                     NO_LIBRARY_BUG,
                     "library bug: a reply holds the sentence %s",
                     actual.text());
@@ -366,12 +370,12 @@ final class ConsortiumOracle {
 
     private void checkCharge(String part, long expected) {
         long bytes = requireNonNull(reference.storage().usage().get(part)).bytes();
-        Breach.unless(
+        InvariantViolationException.unless(
                 bytes == expected, BOUNDED_RESOURCES, "%s is charged %s bytes instead of %s", part, bytes, expected);
     }
 
     private static void checkWork(long counted, long least) {
-        Breach.unless(
+        InvariantViolationException.unless(
                 counted >= least,
                 BOUNDED_RESOURCES,
                 "a client is charged %s steps for work of at least %s",
@@ -384,7 +388,7 @@ final class ConsortiumOracle {
         private final Map<OperationId, Facts> facts = new LinkedHashMap<>();
         private final List<HistoryReplay.Call> calls = new ArrayList<>();
         private final List<DueRun> dueRuns = new ArrayList<>();
-        private final Execution execution;
+        private final BatchOutcome execution;
         private long steps;
         private long leastSteps;
 
@@ -405,7 +409,7 @@ final class ConsortiumOracle {
 
         void judge(List<Envelope> envelopes) {
             for (ServiceFailure failure : execution.failures()) {
-                Breach.unless(
+                InvariantViolationException.unless(
                         failure.thrown() instanceof FactoringApi.PlannedFailure
                                 || (failure.service().equals(CarelessService.NAME)
                                         && failure.thrown() instanceof RuntimeException),
@@ -446,12 +450,12 @@ final class ConsortiumOracle {
         }
 
         /** Returns the events of the other services. */
-        private List<Execution.Answer> judgeCommerce(List<Execution.Answer> leaves) {
+        private List<BatchOutcome.Answer> judgeCommerce(List<BatchOutcome.Answer> leaves) {
             calls.forEach(
                     call -> commerce.executed(call.operation().client(), call.request(), call.reply(), reference));
             List<Object> own = new ArrayList<>();
-            List<Execution.Answer> others = new ArrayList<>();
-            for (Execution.Answer leaf : leaves) {
+            List<BatchOutcome.Answer> others = new ArrayList<>();
+            for (BatchOutcome.Answer leaf : leaves) {
                 PublishedEvent event = eventOf(leaf);
                 CommerceOracle.decode(event.getTopic(), event.getPayload())
                         .ifPresentOrElse(own::add, () -> others.add(leaf));
@@ -467,7 +471,7 @@ final class ConsortiumOracle {
                 checkCharge(Factoring.NAME + "/events", model.events.retainedBytes());
                 long dueMicros = requireNonNull(reference.activeServices().get(Factoring.NAME))
                         .nextDueMicros();
-                Breach.unless(
+                InvariantViolationException.unless(
                         dueMicros == model.nextDueMicros()
                                 && reference.nextDueMicros() <= (model.isBackfilling(version) ? 0 : dueMicros),
                         DEADLINES_ARE_MET,
@@ -502,7 +506,7 @@ final class ConsortiumOracle {
             for (DueRun run : runs) {
                 boolean isModelled = run.service().equals(Factoring.NAME);
                 long modelMicros = model.nextDueMicros();
-                Breach.unless(
+                InvariantViolationException.unless(
                         run.dueMicros() >= doneMicros
                                 && run.dueMicros() <= nowMicros
                                 && (isModelled ? run.dueMicros() == modelMicros : run.dueMicros() <= modelMicros),
@@ -511,11 +515,12 @@ final class ConsortiumOracle {
                         run,
                         doneMicros,
                         modelMicros);
-                Breach.unless(costlyRuns < 2, DEADLINES_ARE_MET, "%s exceeds the budget of a clock reading", run);
+                InvariantViolationException.unless(
+                        costlyRuns < 2, DEADLINES_ARE_MET, "%s exceeds the budget of a clock reading", run);
                 doneMicros = run.dueMicros();
                 costlyRuns += isModelled && model.runDueWork(reading) ? 1 : 0;
             }
-            Breach.unless(
+            InvariantViolationException.unless(
                     model.nextDueMicros() > nowMicros
                             || costlyRuns == 2
                             || runs.stream().anyMatch(run -> !run.service().equals(Factoring.NAME)),
@@ -542,7 +547,7 @@ final class ConsortiumOracle {
                 ModelCall call = callOf(envelope.operationId(i), /* hasQuota= */ true);
                 Reply earlier = replies.get(call.cause());
                 if (earlier != null) {
-                    Breach.unless(
+                    InvariantViolationException.unless(
                             earlier.equals(given.get(i)) || given.get(i).is(CoreStatus.EXPIRED),
                             EXACTLY_ONCE,
                             "%s has a second answer",
@@ -585,19 +590,19 @@ final class ConsortiumOracle {
             steps += work.steps();
             leastSteps += least;
             long slack = EnvelopeWork.CLIENT_STEPS_MAX / 64;
-            Breach.unless(
+            InvariantViolationException.unless(
                     least <= EnvelopeWork.CLIENT_STEPS_MAX + slack
                             && leastSteps <= EnvelopeWork.BATCH_STEPS_MAX + slack,
                     BOUNDED_RESOURCES,
                     "a batch has done %s steps of work, %s of them for one client",
                     leastSteps,
                     least);
-            Breach.unless(
+            InvariantViolationException.unless(
                     work.isFinished() != isCutShort,
                     LIVENESS,
                     "an envelope stays pending although it is finished, or the reverse");
             if (isCutShort) {
-                Breach.unless(
+                InvariantViolationException.unless(
                         steps + mostSteps(envelope, answered) > EnvelopeWork.CLIENT_STEPS_MAX,
                         FAIR_SHARES,
                         "a command is put off after only %s steps of its batch",
@@ -619,9 +624,9 @@ final class ConsortiumOracle {
                     : model.leastSteps() - before + EnvelopeWork.CLIENT_STEPS_MAX * 3 / 4;
         }
 
-        private void judgeEvents(int first, List<Execution.Answer> leaves) {
+        private void judgeEvents(int first, List<BatchOutcome.Answer> leaves) {
             List<ReadEvents.Event> all = model.events.all();
-            Breach.unless(
+            InvariantViolationException.unless(
                     leaves.size() == all.size() - first,
                     CORRECT_REPLIES,
                     "the batch has %s events instead of %s",
@@ -640,7 +645,7 @@ final class ConsortiumOracle {
                         .setPayload(all.get(i).body())
                         .build();
                 PublishedEvent actual = eventOf(leaves.get(i - first));
-                Breach.unless(
+                InvariantViolationException.unless(
                         actual.toBuilder().clearSalt().build().equals(expected)
                                 && actual.getSalt().isEmpty() != ModelEvents.isGuarded(topic, version),
                         CORRECT_REPLIES,
@@ -651,7 +656,7 @@ final class ConsortiumOracle {
         }
     }
 
-    private static PublishedEvent eventOf(Execution.Answer answer) {
+    private static PublishedEvent eventOf(BatchOutcome.Answer answer) {
         try {
             return Leaf.parseFrom(answer.leaf()).getEvent();
         } catch (InvalidProtocolBufferException e) {

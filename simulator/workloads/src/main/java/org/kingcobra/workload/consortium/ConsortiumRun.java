@@ -98,7 +98,7 @@ final class ConsortiumRun implements AutoCloseable {
     /** A stream of its own, so that a run keeps its milestones while its faults shrink. */
     private final RandomStream milestones;
 
-    private final DailyBusiness business;
+    private final PartyTraffic business;
     private final Recoveries recoveries;
     private final DecisionChecks decisions;
     private final SettingChecks settings;
@@ -118,18 +118,19 @@ final class ConsortiumRun implements AutoCloseable {
         rounds = scenario.load().operationsPerClient();
         random = RandomStream.named(seed, "consortium");
         milestones = RandomStream.named(seed, "milestones");
-        Cards cards = new Cards(random);
+        PartyCardFactory cards = new PartyCardFactory(random);
         List<String> names = FOUNDERS.subList(0, parties);
         adversary = new Adversary(scenario, names, RandomStream.named(seed, "hostile"));
         boolean hasCommerce = RandomStream.named(seed, CommerceWorkload.NAME).below(4) == 0;
-        keysPerParty =
-                BASE_KEYS + (hasCommerce ? Commerce.KEYS_PER_PARTY : 0) + (random.below(12) == 0 ? 2 * Siege.KEYS : 0);
+        keysPerParty = BASE_KEYS
+                + (hasCommerce ? Commerce.KEYS_PER_PARTY : 0)
+                + (random.below(12) == 0 ? 2 * ResourceExhaustionAttack.KEYS : 0);
         Map<String, Identity> founders = Maps.toMap(names, cards.keys::identity);
         GroupConfig config = cards.signAll(founders, GroupDriver.FOUNDED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
                 .withHistory(Digest.hasher().add(seed).digest());
         oracle = new ConsortiumOracle(config, hasCommerce, marks);
-        business = new DailyBusiness(founders, oracle, random);
+        business = new PartyTraffic(founders, oracle, random);
         recoveries = new Recoveries(business);
         decisions = new DecisionChecks(business);
         settings = new SettingChecks(business);
@@ -183,7 +184,7 @@ final class ConsortiumRun implements AutoCloseable {
         if (random.below(5) == 0) {
             shortenHistory(random.pick(group.machines));
         }
-        if (keysPerParty > Siege.KEYS) {
+        if (keysPerParty > ResourceExhaustionAttack.KEYS) {
             besiege(group.voters().stream()
                     .filter(group.forger::runs)
                     .findFirst()
@@ -212,7 +213,7 @@ final class ConsortiumRun implements AutoCloseable {
             case SWAPPED_CARD -> offerSwappedCard();
             case CONVICTION -> convict();
             case EXPULSION -> expel();
-            case FLAWED_CHANGES -> new ChangeChecks(group, business).proposeAll();
+            case FLAWED_CHANGES -> new FlawedProposalChecks(group, business).proposeAll();
             case DECISIONS -> decide();
             case SETTING -> settings.change(group);
             case ERASURE -> erase();
@@ -229,13 +230,14 @@ final class ConsortiumRun implements AutoCloseable {
     private void checkConvictions() {
         Map<ClientId, String> missing = new TreeMap<>(convicted);
         for (Conviction each : oracle.reference().faultRecord().convictions()) {
-            Breach.unless(
+            InvariantViolationException.unless(
                     missing.remove(each.key(), each.party()) || adversary.explains(each),
                     NO_FALSE_CONVICTION,
                     "the record has %s",
                     each);
         }
-        Breach.unless(missing.isEmpty(), NO_FALSE_CONVICTION, "the record does not convict %s", missing);
+        InvariantViolationException.unless(
+                missing.isEmpty(), NO_FALSE_CONVICTION, "the record does not convict %s", missing);
     }
 
     private HistoryChecks histories() {
@@ -260,7 +262,7 @@ final class ConsortiumRun implements AutoCloseable {
         machine.crash();
         machine.start();
         for (int checkpoints = 0; machine.history.firstBatch() <= expiring; checkpoints++) {
-            Breach.unless(
+            InvariantViolationException.unless(
                     checkpoints < RETENTION_CHECKPOINTS_MAX,
                     BOUNDED_RESOURCES,
                     "the retention keeps batch %s",
@@ -284,7 +286,7 @@ final class ConsortiumRun implements AutoCloseable {
     /** A party attacks, and the others expel it. That lowers f, so it is a hostile party unless none is left. */
     private void besiege(ScriptedReplica attacker) {
         tell("siege by " + attacker.party);
-        Siege siege = new Siege(group, business, attacker.party);
+        ResourceExhaustionAttack siege = new ResourceExhaustionAttack(group, business, attacker.party);
         siege.run();
         changes().expel(attacker.party, 0);
         siege.free();
@@ -333,7 +335,7 @@ final class ConsortiumRun implements AutoCloseable {
         business.partyKeys.values().forEach(party -> business.permitClients(group, party));
         if (oracle.hasCommerce) {
             commerce = Optional.of(new Commerce(
-                    new PartyVenue(() -> group, business),
+                    new ReplicatedGroupUnderTest(() -> group, business),
                     oracle.commerce,
                     group.forger.parties.get(0),
                     business.honestParties(group),
@@ -342,10 +344,11 @@ final class ConsortiumRun implements AutoCloseable {
         // Each hotfix of the audit changes the outcome of one of these.
         group.call(
                 business.operator(group),
-                RequestDraws.named(new Offer(Book.INVOICES, 0, 10, "bolt", "first", 1, "", false, Ending.SUCCEED)));
-        group.call(business.operator(group), RequestDraws.named(new ListStamps()));
+                FactoringRequestGenerator.named(
+                        new Offer(Book.INVOICES, 0, 10, "bolt", "first", 1, "", false, Ending.SUCCEED)));
+        group.call(business.operator(group), FactoringRequestGenerator.named(new ListStamps()));
         if (random.below(8) == 0) {
-            RequestedOperation tooLarge = RequestDraws.named(new Compute(0, Limits.RESULT_BYTES_MAX));
+            RequestedOperation tooLarge = FactoringRequestGenerator.named(new Compute(0, Limits.RESULT_BYTES_MAX));
             group.call(business.operator(group), tooLarge);
             group.awaitRest();
             oracle.checkRead(group.machines.get(0).state(), ClientId.AUTHORITY, tooLarge);
@@ -369,7 +372,7 @@ final class ConsortiumRun implements AutoCloseable {
         }
         List<ScriptedReplica> left = new ArrayList<>(group.voters());
         while (next > release && !left.isEmpty()) {
-            Breach.unless(
+            InvariantViolationException.unless(
                     oracle.version() == release,
                     VERSION_SWITCH,
                     "version %s is active before all have announced it",
@@ -401,9 +404,9 @@ final class ConsortiumRun implements AutoCloseable {
         for (ScriptedReplica machine : affected) {
             Files.move(machine.history.folder(), away.resolve("of-" + machine.replicaId));
         }
-        group.call(business.operator(group), RequestDraws.named(new ListStamps()));
+        group.call(business.operator(group), FactoringRequestGenerator.named(new ListStamps()));
         group.pass(TimeUnit.SECONDS.toMicros(1));
-        Breach.unless(
+        InvariantViolationException.unless(
                 affected.stream().anyMatch(ScriptedReplica::isPaused),
                 TRUE_RECORDS,
                 "replicas go on without their history");
@@ -463,7 +466,7 @@ final class ConsortiumRun implements AutoCloseable {
             mayRecover("a hand-over");
         }
         Optional<Path> earlier = random.below(6) == 0 ? Optional.of(histories().completeCopy()) : Optional.empty();
-        RelayChecks.relay(group, business.operator(group), RequestDraws.named(new Summarize()));
+        RelayChecks.relay(group, business.operator(group), FactoringRequestGenerator.named(new Summarize()));
         PartyChanges.OldReplica fate =
                 random.below(2) == 0 ? PartyChanges.OldReplica.RUNS : random.pick(PartyChanges.OldReplica.class);
         int step = random.below(CHANGE_BATCHES);
@@ -492,7 +495,7 @@ final class ConsortiumRun implements AutoCloseable {
     /** After the expulsion of the only hostile party, any party plays its part. */
     private void offerSwappedCard() {
         String rival = random.pick(business.honestParties(group));
-        List<String> others = new Council(group, business).partiesBesides(rival);
+        List<String> others = new ProposalDriver(group, business).partiesBesides(rival);
         changes()
                 .offerSwappedCard(
                         others.stream()
@@ -505,7 +508,7 @@ final class ConsortiumRun implements AutoCloseable {
     /** A newcomer joins, so that f stays. Then a hostile party must leave, and its storage is freed. */
     private void expel() throws IOException, InterruptedException, MalformedStateException {
         ScriptedReplica old = group.voterOf(random.pick(group.forger.parties));
-        SweepChecks sweep = new SweepChecks(business, old.party);
+        FormerPartyCleanupChecks sweep = new FormerPartyCleanupChecks(business, old.party);
         sweep.store(group);
         changes().admit(NEWCOMER, random.below(CHANGE_BATCHES));
         changes().expel(old.party, random.below(CHANGE_BATCHES / 2));

@@ -109,13 +109,13 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
     private static SimReport runIn(Path folder, Scenario scenario) throws InterruptedException {
         SimReport.Marks marks = new SimReport.Marks();
         try (ConsortiumRun consortium = new ConsortiumRun(scenario, parties(scenario), folder, marks)) {
-            List<Violation> violations = firstBreach(consortium).stream()
-                    .map(breach -> new Violation(
-                            breach.invariant,
+            List<Violation> violations = firstViolation(consortium).stream()
+                    .map(violated -> new Violation(
+                            violated.invariant,
                             consortium.nowMicros(),
                             Violation.NOWHERE,
                             consortium.oracle.reference().sequence(),
-                            String.valueOf(breach.getMessage()),
+                            String.valueOf(violated.getMessage()),
                             consortium.story))
                     .toList();
             return new SimReport(
@@ -131,17 +131,19 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
     }
 
     @SuppressWarnings("IllegalCatch") // A bug in the library may throw anything.
-    private static Optional<Breach> firstBreach(ConsortiumRun consortium) throws InterruptedException {
+    private static Optional<InvariantViolationException> firstViolation(ConsortiumRun consortium)
+            throws InterruptedException {
         try {
             consortium.live();
             return Optional.empty();
-        } catch (Breach breach) {
-            return Optional.of(breach);
+        } catch (InvariantViolationException violated) {
+            return Optional.of(violated);
         } catch (IOException | MalformedStateException e) {
-            return Optional.of(new Breach(TRUE_RECORDS, "a true history or backup cannot be written or read: " + e));
+            return Optional.of(new InvariantViolationException(
+                    TRUE_RECORDS, "a true history or backup cannot be written or read: " + e));
         } catch (RuntimeException | Invariants.BrokenInvariantError e) {
             Stream.of(e.getStackTrace()).limit(8).forEach(frame -> consortium.story.add("  at " + frame));
-            return Optional.of(new Breach(NO_LIBRARY_BUG, "library bug: " + e));
+            return Optional.of(new InvariantViolationException(NO_LIBRARY_BUG, "library bug: " + e));
         }
     }
 }

@@ -21,30 +21,31 @@ import org.kingcobra.bft.model.Identity;
  */
 final class DecisionChecks {
     private static final AuthorityCommands.Command PAY =
-            AuthorityCommands.request(NamedRequest.payloadOf(new Personnel.PayBonus()));
+            AuthorityCommands.request(NamedRequest.payloadOf(new PersonalDataService.PayBonus()));
 
-    private final DailyBusiness business;
+    private final PartyTraffic business;
 
     /** The approval of each payment that the parties have agreed on. */
     private final List<AuthorityCommands.Command> agreed = new ArrayList<>();
 
-    DecisionChecks(DailyBusiness business) {
+    DecisionChecks(PartyTraffic business) {
         this.business = business;
     }
 
     /** The parties name two payments, each by its number or by an id. Equal commands that name nothing are no agreement. */
     void pay(GroupDriver group) {
-        Council council = new Council(group, business);
+        ProposalDriver proposalDriver = new ProposalDriver(group, business);
         for (int payments = 2; payments > 0; payments--) {
             AuthorityCommands.Command command = group.random.below(2) == 0 ? nextById() : PAY;
-            long number = Council.proposalOf(council.send(council.parties().get(0), command));
+            long number = ProposalDriver.proposalOf(
+                    proposalDriver.send(proposalDriver.parties().get(0), command));
             agree(group, command.id().isEmpty() ? command.approving(number) : command);
             // The model knows the answers to the bare number, and to another command under that number or id.
-            council.send(
-                    council.parties().get(0),
+            proposalDriver.send(
+                    proposalDriver.parties().get(0),
                     AuthorityCommands.Command.decode(ByteString.EMPTY).approving(number));
-            council.send(
-                    council.parties().get(0),
+            proposalDriver.send(
+                    proposalDriver.parties().get(0),
                     AuthorityCommands.resume().withId(command.id()).approving(number));
         }
         sendByAllHonest(group, PAY);
@@ -58,13 +59,13 @@ final class DecisionChecks {
 
     /** A payment gets all approvals but the last. Another command tries to occupy its id. */
     void open(GroupDriver group) {
-        Council council = new Council(group, business);
-        List<String> parties = council.parties();
-        council.send(
+        ProposalDriver proposalDriver = new ProposalDriver(group, business);
+        List<String> parties = proposalDriver.parties();
+        proposalDriver.send(
                 parties.get(0),
-                AuthorityCommands.request(NamedRequest.payloadOf(new Personnel.Strike("nobody")))
+                AuthorityCommands.request(NamedRequest.payloadOf(new PersonalDataService.Strike("nobody")))
                         .withId(nextById().id()));
-        council.tryToDecide(
+        proposalDriver.tryToDecide(
                 nextById(), parties.subList(1, group.configuration().size().quorum()));
         checkPayments(group);
     }
@@ -78,20 +79,22 @@ final class DecisionChecks {
         agreed.add(approval);
         Reply last = sendByAllHonest(group, approval);
         checkPayments(group);
-        Breach.unless(
+        InvariantViolationException.unless(
                 last.isDone()
-                        && NamedRequest.answer(new Personnel.PayBonus(), last).orThrow() == agreed.size(),
+                        && NamedRequest.answer(new PersonalDataService.PayBonus(), last)
+                                        .orThrow()
+                                == agreed.size(),
                 EXACTLY_ONCE,
                 "a late approval gets %s instead of the outcome",
                 last);
     }
 
     private Reply sendByAllHonest(GroupDriver group, AuthorityCommands.Command approval) {
-        Council council = new Council(group, business);
+        ProposalDriver proposalDriver = new ProposalDriver(group, business);
         Reply last = Reply.DONE;
         for (String party : business.honestParties(group)) {
-            last = council.send(party, approval);
-            approveAllOpen(council);
+            last = proposalDriver.send(party, approval);
+            approveAllOpen(proposalDriver);
         }
         return last;
     }
@@ -110,14 +113,14 @@ final class DecisionChecks {
         group.call(key, business.ofAuthority(AuthorityCommands.retract()));
     }
 
-    private void approveAllOpen(Council council) {
-        GroupDriver group = council.group();
+    private void approveAllOpen(ProposalDriver proposalDriver) {
+        GroupDriver group = proposalDriver.group();
         for (Proposal open : group.oracle.parties.open(group.oracle.reference().agreedTimeMicros())) {
             group.forger.parties.stream()
                     .filter(party -> business.partyKeys.containsKey(party)
                             && open.command().request().equals(PAY.request())
                             && !open.approvers().contains(business.keyOf(party).id()))
-                    .forEach(party -> council.send(party, open.command().approving(open.number())));
+                    .forEach(party -> proposalDriver.send(party, open.command().approving(open.number())));
         }
     }
 
@@ -132,9 +135,9 @@ final class DecisionChecks {
     }
 
     private void checkPayments(GroupDriver group) {
-        long paid = group.call(business.operator(group), new Personnel.ShowBonuses())
+        long paid = group.call(business.operator(group), new PersonalDataService.ShowBonuses())
                 .payments();
-        Breach.unless(
+        InvariantViolationException.unless(
                 paid == agreed.size(),
                 EXACTLY_ONCE,
                 "the parties have agreed on %s payments, and the group has made %s",

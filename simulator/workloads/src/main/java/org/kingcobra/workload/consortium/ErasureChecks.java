@@ -47,45 +47,47 @@ final class ErasureChecks {
     private static final String PREFIX = "person ";
     private static final long GRACE_MICROS = 30_000_000;
     private static final long CHECKPOINTS = 4;
-    private static final ExecuteOnce OLD_REQUEST = underId("old", new Personnel.Enrol(PREFIX, SECRET));
-    private static final ExecuteOnce YOUNG_REQUEST = underId("young", new Personnel.Enrol(PREFIX, "anonymous"));
+    private static final ExecuteOnce OLD_REQUEST = underId("old", new PersonalDataService.Enrol(PREFIX, SECRET));
+    private static final ExecuteOnce YOUNG_REQUEST =
+            underId("young", new PersonalDataService.Enrol(PREFIX, "anonymous"));
 
-    private final DailyBusiness business;
+    private final PartyTraffic business;
     private final Map<String, String> kept = new TreeMap<>();
 
-    ErasureChecks(DailyBusiness business) {
+    ErasureChecks(PartyTraffic business) {
         this.business = business;
     }
 
-    private static ExecuteOnce underId(String id, Personnel.Enrol request) {
+    private static ExecuteOnce underId(String id, PersonalDataService.Enrol request) {
         return new ExecuteOnce(id, NamedRequest.TAG, NamedRequest.payloadOf(request));
     }
 
     /** Few entries have the secret, so that no ordinary merge removes it. */
     void storeAndRemove(GroupDriver group) {
         List<Request<?>> writes = new ArrayList<>(List.of(OLD_REQUEST));
-        List<Request<?>> removals = new ArrayList<>(List.of(new Personnel.Strike(PREFIX)));
+        List<Request<?>> removals = new ArrayList<>(List.of(new PersonalDataService.Strike(PREFIX)));
         for (int i = 20 + group.random.below(100); i >= 0; i--) {
             String id = PREFIX + i;
             kept.put(id, "name " + group.random.nextLong());
-            writes.add(new Personnel.Enrol(id, i % 32 == 0 ? SECRET : requireNonNull(kept.get(id))));
+            writes.add(new PersonalDataService.Enrol(id, i % 32 == 0 ? SECRET : requireNonNull(kept.get(id))));
             if (i % 32 == 0) {
-                removals.add(new Personnel.Enrol(id, requireNonNull(kept.get(id))));
+                removals.add(new PersonalDataService.Enrol(id, requireNonNull(kept.get(id))));
             } else if (i % 32 == 16) {
-                writes.add(new Personnel.Enrol(id + SECRET, SECRET));
-                removals.add(new Personnel.Strike(id + SECRET));
+                writes.add(new PersonalDataService.Enrol(id + SECRET, SECRET));
+                removals.add(new PersonalDataService.Strike(id + SECRET));
             }
         }
-        group.order(List.of(group.sign(business.operator(group), Lists.transform(writes, RequestDraws::named))));
-        new Council(group, business).decide(AuthorityCommands.request(OLD_REQUEST.payload()));
+        group.order(List.of(
+                group.sign(business.operator(group), Lists.transform(writes, FactoringRequestGenerator::named))));
+        new ProposalDriver(group, business).decide(AuthorityCommands.request(OLD_REQUEST.payload()));
         // The old id keeps its retention of a day, so the erasure must still remove its outcome.
-        new Council(group, business).decide(SettingChecks.idRetention(Duration.ofDays(10)));
+        new ProposalDriver(group, business).decide(SettingChecks.idRetention(Duration.ofDays(10)));
         group.advanceClocks(TimeUnit.HOURS.toMicros(26));
         // This key may send nothing more, so that only the erasure makes the group forget its results.
         Identity remover = business.keyOf(group.random.pick(business.honestParties(group)));
-        group.order(List.of(group.sign(remover, Lists.transform(removals, RequestDraws::named))));
+        group.order(List.of(group.sign(remover, Lists.transform(removals, FactoringRequestGenerator::named))));
         group.awaitRest();
-        Breach.unless(
+        InvariantViolationException.unless(
                 group.machines.stream()
                         .anyMatch(machine -> !filesWithSecret(machine).isEmpty()),
                 ERASURE,
@@ -100,8 +102,8 @@ final class ErasureChecks {
     }
 
     private void order(GroupDriver group) {
-        new Council(group, business).decide(GroupAuthority::erase);
-        Breach.unless(isErasing(group), ERASURE, "an ordered erasure is not under way");
+        new ProposalDriver(group, business).decide(GroupAuthority::erase);
+        InvariantViolationException.unless(isErasing(group), ERASURE, "an ordered erasure is not under way");
     }
 
     /** Runs a whole erasure. It takes the place of one that is under way, or that a recovery has ended. */
@@ -113,7 +115,7 @@ final class ErasureChecks {
         group.advanceClocks(GRACE_MICROS);
         awaitEnd(group);
         for (ScriptedReplica machine : group.machines) {
-            Breach.unless(
+            InvariantViolationException.unless(
                     filesWithSecret(machine).isEmpty(),
                     ERASURE,
                     "the replica of %s keeps erased data in %s",
@@ -121,12 +123,12 @@ final class ErasureChecks {
                     filesWithSecret(machine));
         }
         requireClean(new BackupChecks(group).takeBackup(operator));
-        Breach.unless(
+        InvariantViolationException.unless(
                 group.call(operator, YOUNG_REQUEST).equals(young),
                 ERASURE,
                 "an erasure changes the outcome of a young request id");
-        Breach.unless(
-                NamedRequest.answer(OLD_REQUEST, group.call(operator, RequestDraws.named(OLD_REQUEST)))
+        InvariantViolationException.unless(
+                NamedRequest.answer(OLD_REQUEST, group.call(operator, FactoringRequestGenerator.named(OLD_REQUEST)))
                         .is(IdempotencyStatus.ID_TOO_OLD),
                 ERASURE,
                 "a request with an erased outcome is not refused");
@@ -140,8 +142,8 @@ final class ErasureChecks {
         long deadline = state.sequence() + 2 * checkpointBatches;
         long lastForced = 0;
         while (isErasing(group)) {
-            Breach.unless(state.sequence() < deadline, ERASURE, "an erasure never ends");
-            Breach.unless(
+            InvariantViolationException.unless(state.sequence() < deadline, ERASURE, "an erasure never ends");
+            InvariantViolationException.unless(
                     state.nextDueMicros() <= state.agreedTimeMicros(),
                     ERASURE,
                     "an idle group would not continue its erasure");
@@ -149,7 +151,7 @@ final class ErasureChecks {
             group.advanceClocks(1);
         }
         long cleaned = state.snapshot().erasedAt();
-        Breach.unless(
+        InvariantViolationException.unless(
                 cleaned < lastForced
                         && lastForced < cleaned + checkpointBatches
                         && cleaned + checkpointBatches <= state.sequence(),
@@ -170,8 +172,8 @@ final class ErasureChecks {
     }
 
     void check(GroupDriver group) {
-        Breach.unless(
-                group.call(business.operator(group), new Personnel.ListPeople(PREFIX))
+        InvariantViolationException.unless(
+                group.call(business.operator(group), new PersonalDataService.ListPeople(PREFIX))
                         .names()
                         .equals(kept),
                 ERASURE,
@@ -179,7 +181,7 @@ final class ErasureChecks {
     }
 
     static void requireClean(Path file) throws IOException {
-        Breach.unless(
+        InvariantViolationException.unless(
                 !hasSecret(ByteString.copyFrom(Files.readAllBytes(file))),
                 ERASURE,
                 "a later backup or a shortened history has erased data");

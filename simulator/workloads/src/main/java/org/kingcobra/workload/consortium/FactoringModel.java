@@ -70,9 +70,9 @@ final class FactoringModel {
 
     private final ModelJournal journal;
     private final PartyModel parties;
-    private final ModelDesks desks;
+    private final ModelLeasedMap desks;
     private final ModelDelays delays;
-    private final Map<Book, ModelBook> books = new EnumMap<>(Book.class);
+    private final Map<Book, ModelIndexedMap> books = new EnumMap<>(Book.class);
     private final Map<String, Handler> handlers = new TreeMap<>();
     private final List<String> stamps = new ArrayList<>();
     private final ModelJournal.Cell<String> motto;
@@ -88,12 +88,12 @@ final class FactoringModel {
         events = new ModelEvents(journal);
         delays = new ModelDelays(journal);
         timers = new ModelTimers(journal, storage, delays);
-        desks = new ModelDesks(journal, storage, events, delays);
+        desks = new ModelLeasedMap(journal, storage, events, delays);
         motto = journal.cell("none");
         lastId = journal.cell(0L);
         settled = journal.cell(0L);
         heard = journal.cell(0L);
-        Stream.of(Book.values()).forEach(book -> books.put(book, new ModelBook(book, journal, storage)));
+        Stream.of(Book.values()).forEach(book -> books.put(book, new ModelIndexedMap(book, journal, storage)));
         book(Book.DRAFTS).store(Factoring.FIRST_DRAFT, Invoice.blank(Factoring.FIRST_DRAFT, "acme"), 1);
         handleInvoices();
         handleOthers();
@@ -105,11 +105,11 @@ final class FactoringModel {
                         (query, call) -> events.read((ReadEvents) query, call)));
     }
 
-    ModelBook book(Book book) {
+    ModelIndexedMap book(Book book) {
         return requireNonNull(books.get(book));
     }
 
-    private ModelBook book(Book book, ModelCall call) {
+    private ModelIndexedMap book(Book book, ModelCall call) {
         RefusedException.unless(book.since <= call.version(), Reason.NOT_YOURS);
         return book(book);
     }
@@ -172,7 +172,7 @@ final class FactoringModel {
 
     private void handleInvoices() {
         handle(Offer.class, (offer, call) -> {
-            ModelBook book = book(offer.book(), call);
+            ModelIndexedMap book = book(offer.book(), call);
             int written = offer.writeAll(call.party(), (id, invoice) -> book.put(id, invoice, call));
             offer.ending().happen();
             changed(new InvoiceChanged(offer.first(), offer.remark()), call);
@@ -192,7 +192,7 @@ final class FactoringModel {
                         .filter(invoice -> invoice.debt().concerns(call.party()))
                         .orElseThrow(() -> new RefusedException(Reason.NOT_YOURS)));
         handle(Browse.class, (browse, call) -> {
-            ModelBook book = book(browse.selection().book(), call);
+            ModelIndexedMap book = book(browse.selection().book(), call);
             List<InvoiceId> all = book.select(browse.selection(), call);
             List<InvoiceId> ids = all.stream().limit(browse.limit()).toList();
             Optional<InvoiceId> last = Streams.findLast(all.stream())
@@ -204,7 +204,7 @@ final class FactoringModel {
             return new Excerpt(ids, invoices, all.size(), all.isEmpty(), last);
         });
         handle(Purge.class, (purge, call) -> {
-            ModelBook book = book(purge.selection().book(), call);
+            ModelIndexedMap book = book(purge.selection().book(), call);
             book.select(purge.selection(), call).forEach(book::remove);
             purge.ending().happen();
             return book.ids().size();
@@ -212,7 +212,7 @@ final class FactoringModel {
     }
 
     private long annotate(Annotate note, ModelCall call) {
-        ModelBook book = book(note.book(), call);
+        ModelIndexedMap book = book(note.book(), call);
         Invoice next = book.get(note.id(), call.version())
                 .orElse(Invoice.blank(note.id(), call.party()))
                 .annotated(note.remark());
@@ -293,7 +293,7 @@ final class FactoringModel {
     /** On a clock reading that advances agreed time: start the new delays, and continue the backfills. */
     void onClockReading(int version, OptionalLong runningClockMicros) {
         delays.onReading(runningClockMicros);
-        for (ModelBook book : books.values()) {
+        for (ModelIndexedMap book : books.values()) {
             if (!book.backfill(version)) {
                 return;
             }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
@@ -188,9 +188,9 @@ final class Forger {
     }
 
     /** The same batch, in which one answer is a refusal that the group has not given. */
-    Execution withFalseAnswer(Execution batch, int leaf) {
-        List<Execution.Answer> leaves = new ArrayList<>(batch.leaves());
-        Execution.Answer real = leaves.get(leaf);
+    BatchOutcome withFalseAnswer(BatchOutcome batch, int leaf) {
+        List<BatchOutcome.Answer> leaves = new ArrayList<>(batch.leaves());
+        BatchOutcome.Answer real = leaves.get(leaf);
         EnvelopeAnswer answer = EnvelopeAnswer.parse(real.leaf()).orElseThrow();
         Leaf.Builder refusal = Leaf.newBuilder();
         refusal.getReplyBuilder()
@@ -200,14 +200,14 @@ final class Forger {
                 .setStatus(CoreStatus.UNKNOWN_SERVICE.code());
         leaves.set(
                 leaf,
-                new Execution.Answer(
+                new BatchOutcome.Answer(
                         real.client(),
                         real.topic(),
                         refusal.build().toByteString(),
                         real.request(),
                         real.agreedTimeMicros()));
-        return new Execution(
-                batch.sequence(), batch.chainHead(), leaves, Execution.tree(group.id(), batch.sequence(), leaves));
+        return new BatchOutcome(
+                batch.sequence(), batch.chainHead(), leaves, BatchOutcome.tree(group.id(), batch.sequence(), leaves));
     }
 
     ByteString flipped(ByteString bytes) {
@@ -278,9 +278,9 @@ final class Forger {
      * A history file with one more batch after the last true one. That batch has no answers, so it would execute as it claims.
      * It has a flawed decision or checkpoint, or else a valid decision and an envelope that its client has not signed.
      */
-    ByteString continuedHistory(Execution last) {
+    ByteString continuedHistory(BatchOutcome last) {
         long sequence = last.sequence() + 1;
-        Digest root = Execution.tree(group.id(), sequence, List.of()).root();
+        Digest root = BatchOutcome.tree(group.id(), sequence, List.of()).root();
         HistoryEntryProto.Builder start = HistoryEntryProto.newBuilder();
         start.getStartBuilder()
                 .setSequence(last.sequence())
@@ -292,7 +292,7 @@ final class Forger {
             ByteString signed = group.sign(
                             group.voters().get(0).key,
                             Limits.operationMax(sequence + 1),
-                            List.of(RequestDraws.named(new Summarize())))
+                            List.of(FactoringRequestGenerator.named(new Summarize())))
                     .bytes();
             ByteString forged =
                     signed.substring(0, signed.size() - 1).concat(flipped(signed.substring(signed.size() - 1)));

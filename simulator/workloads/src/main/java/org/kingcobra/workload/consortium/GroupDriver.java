@@ -28,10 +28,10 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
@@ -59,7 +59,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     final ConsortiumOracle oracle;
     final Forger forger;
 
-    final Cards cards;
+    final PartyCardFactory cards;
     final Adversary adversary;
     final KeptReceipts receipts = new KeptReceipts();
 
@@ -67,12 +67,17 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     final List<ScriptedReplica> machines = new ArrayList<>();
 
     private final GroupConfig founding;
-    private BiConsumer<ScriptedReplica, Execution> listener = (machine, batch) -> {};
+    private BiConsumer<ScriptedReplica, BatchOutcome> listener = (machine, batch) -> {};
     private List<String> silent = List.of();
     private long silentAfterBatch;
 
     /** @param founding its key folder takes all files of this group */
-    GroupDriver(GroupConfig founding, Adversary adversary, Cards cards, ConsortiumOracle oracle, RandomStream random) {
+    GroupDriver(
+            GroupConfig founding,
+            Adversary adversary,
+            PartyCardFactory cards,
+            ConsortiumOracle oracle,
+            RandomStream random) {
         this.founding = founding;
         this.cards = cards;
         this.keys = cards.keys;
@@ -137,7 +142,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
         return voters().stream()
                 .filter(each -> each.party.equals(party))
                 .findFirst()
-                .orElseThrow(() -> new Breach(ONE_VOTE, party + " has lost its vote"));
+                .orElseThrow(() -> new InvariantViolationException(ONE_VOTE, party + " has lost its vote"));
     }
 
     /** Sets up a machine for each member that has none, and returns these machines. The caller starts them. */
@@ -146,7 +151,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
         chain.newest().members().forEach((id, member) -> {
             removeMachines(each -> each.replicaId == id && !each.key.id().equals(member.key()));
             if (machine(id).isEmpty()) {
-                Cards.Holder holder = cards.holderOf(member.key());
+                PartyCardFactory.Holder holder = cards.holderOf(member.key());
                 ScriptedReplica machine = cluster.add(chain, holder.party(), holder.key(), newPath());
                 machine.install(oracle.release(Math.max(1, oracle.version())));
                 added.add(machine);
@@ -162,12 +167,12 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     }
 
     /** Sets the listener that gets each batch of each replica. */
-    void onExecuted(BiConsumer<ScriptedReplica, Execution> other) {
+    void onExecuted(BiConsumer<ScriptedReplica, BatchOutcome> other) {
         listener = other;
     }
 
     @Override
-    public void checkExecuted(ScriptedReplica machine, DecidedBatch batch, Execution execution) {
+    public void checkExecuted(ScriptedReplica machine, DecidedBatch batch, BatchOutcome execution) {
         oracle.executed("the replica of " + machine.party, batch, execution, cluster::read);
         cards.checkVotes(configuration());
         listener.accept(machine, execution);
@@ -249,8 +254,8 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
 
     /** The answer to a request that the group must accept. */
     <R> R call(Identity key, Request<R> request) {
-        Reply reply = call(key, RequestDraws.named(request));
-        Breach.unless(reply.isDone(), CORRECT_REPLIES, "%s gets %s", request, reply);
+        Reply reply = call(key, FactoringRequestGenerator.named(request));
+        InvariantViolationException.unless(reply.isDone(), CORRECT_REPLIES, "%s gets %s", request, reply);
         return NamedRequest.answer(request, reply).orThrow();
     }
 
@@ -308,7 +313,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     /** Checks {@code liveness}: runs until a condition holds, and repeats an action meanwhile. */
     void await(String what, BooleanSupplier isDone, Runnable retry) {
         for (long waited = 0; !isDone.getAsBoolean(); waited += STEP_MICROS) {
-            Breach.unless(
+            InvariantViolationException.unless(
                     waited < DEADLINE_MICROS, LIVENESS, "the consortium waits in vain for %s: %s", what, machines);
             if (waited % RETRY_MICROS == 0) {
                 retry.run();
@@ -319,7 +324,8 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
 
     void pass(long micros) {
         cluster.pass(micros).ifPresent(violation -> {
-            throw new Breach(violation.invariant(), "replica " + violation.node() + ": " + violation.what());
+            throw new InvariantViolationException(
+                    violation.invariant(), "replica " + violation.node() + ": " + violation.what());
         });
     }
 

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.history.CertifiedHistory;
 import org.kingcobra.bft.internal.history.HistoryException;
 import org.kingcobra.bft.internal.history.HistoryReplay;
@@ -72,7 +72,8 @@ final class HistoryChecks {
             }
             group.pass(TimeUnit.SECONDS.toMicros(1));
         }
-        throw new Breach(TRUE_RECORDS, "a replica never completes its history, although its peers have all batches");
+        throw new InvariantViolationException(
+                TRUE_RECORDS, "a replica never completes its history, although its peers have all batches");
     }
 
     /** One file is lost, cut off, or has a flipped bit. */
@@ -123,7 +124,7 @@ final class HistoryChecks {
 
     /** The newest {@code group.yaml} shows that a copy from before its configuration is not the whole history. */
     void auditOutdated(Path copy) throws IOException {
-        Breach.unless(
+        InvariantViolationException.unless(
                 replay(List.of(copy), group.config(), HistoryReplay.TO_THE_END, Hotfix.NONE)
                         .shortfall()
                         .isPresent(),
@@ -146,7 +147,7 @@ final class HistoryChecks {
                 random.pick(List.of(group.config(), group.founding())),
                 HistoryReplay.TO_THE_END,
                 Hotfix.NONE);
-        Breach.unless(
+        InvariantViolationException.unless(
                 whole.executor().sequence() == end
                         && whole.shortfall().isEmpty()
                         && whole.notes().size() == predecessors.size(),
@@ -169,7 +170,7 @@ final class HistoryChecks {
                 long reached = replay(List.of(folder), group.config(), last, Hotfix.NONE)
                         .executor()
                         .sequence();
-                Breach.unless(
+                InvariantViolationException.unless(
                         reached == last, TRUE_RECORDS, "a replay up to batch %s ends with batch %s", last, reached);
             }
         }
@@ -181,14 +182,14 @@ final class HistoryChecks {
     /** A replica signs any batch of its group again as it would have signed it then, and no other. */
     private void checkAttestation(ScriptedReplica machine) {
         long after = group.founding().succession().map(Succession::sequence).orElse(0L);
-        Execution batch = random.pick(group.oracle.outcomes().tailMap(after, false).values().stream()
+        BatchOutcome batch = random.pick(group.oracle.outcomes().tailMap(after, false).values().stream()
                 .map(ConsortiumOracle.Outcome::execution)
                 .filter(each -> !each.leaves().isEmpty())
                 .toList());
         HeadProto.Builder head = HeadProto.newBuilder()
                 .setSequence(batch.sequence())
                 .setChainHead(batch.chainHead().bytes());
-        Breach.unless(
+        InvariantViolationException.unless(
                 machine.history
                                 .attest(head.build())
                                 .equals(machine.sign(batch, 0).getSignature())
@@ -205,7 +206,7 @@ final class HistoryChecks {
         awaitComplete();
 
         for (Path file : filesIn(machine.history.folder())) {
-            Breach.unless(
+            InvariantViolationException.unless(
                     Long.parseLong(MoreFiles.getNameWithoutExtension(file).replaceFirst("-.*", ""))
                             >= machine.history.firstBatch(),
                     TRUE_RECORDS,
@@ -237,7 +238,7 @@ final class HistoryChecks {
                     .skip(1)
                     .mapToLong(HistoryBatchProto::getSerializedSize)
                     .sum();
-            Breach.unless(
+            InvariantViolationException.unless(
                     earlierBytes < 32L * group.founding().rules().pageBytes(),
                     BOUNDED_RESOURCES,
                     "a history file goes on after %s bytes",
@@ -254,7 +255,7 @@ final class HistoryChecks {
         }
         // A restarted replica learns of a checkpoint only when it writes one, so the newest may not count yet.
         long covered = checkpoint - 3L * group.founding().rules().checkpointInterval();
-        Breach.unless(
+        InvariantViolationException.unless(
                 uncompactedEnds.headSet(covered).isEmpty(),
                 BOUNDED_RESOURCES,
                 "the history keeps decisions up to the batches %s, despite checkpoint %s",
@@ -281,18 +282,19 @@ final class HistoryChecks {
         } catch (HistoryException e) {
             return;
         }
-        throw new Breach(TRUE_RECORDS, "an audit accepts the files of one history for another");
+        throw new InvariantViolationException(TRUE_RECORDS, "an audit accepts the files of one history for another");
     }
 
     private void requireRefused(Path folder, long last, Hotfix hotfix, String what) throws IOException {
-        Breach.unless(tryReplay(folder, last, hotfix).isEmpty(), TRUE_RECORDS, "an audit accepts %s", what);
+        InvariantViolationException.unless(
+                tryReplay(folder, last, hotfix).isEmpty(), TRUE_RECORDS, "an audit accepts %s", what);
     }
 
     /** Nobody can tell that the end of a history is missing. But an audit must say so if it leaves out a file's batches. */
     private void auditAltered(Path copy, boolean isContinued) throws IOException {
         List<Path> files = filesIn(copy);
         if (isContinued) {
-            Execution last = group.oracle.outcomes().lastEntry().getValue().execution();
+            BatchOutcome last = group.oracle.outcomes().lastEntry().getValue().execution();
             Files.write(
                     files.get(0)
                             .resolveSibling(String.format(Locale.ROOT, "%018d-00000000.batches", last.sequence() + 1)),
@@ -310,7 +312,7 @@ final class HistoryChecks {
             long batches =
                     entries.stream().filter(HistoryEntryProto.Builder::hasBatch).count();
             long proven = unqualified.orElseThrow().executor().sequence();
-            Breach.unless(
+            InvariantViolationException.unless(
                     batches == 0
                             || !entries.get(0).hasStart()
                             || entries.get(0).getStart().getSequence() + batches <= proven,
@@ -353,9 +355,9 @@ final class HistoryChecks {
         HistoryReplay.Result result = HistoryReplay.run(
                 history, start, group.oracle.release(Factoring.NEWEST, hotfix), new HistoryReplay.Listener() {
                     @Override
-                    public void executed(Execution batch, List<HistoryReplay.Call> calls, long agreedTimeMicros) {
+                    public void executed(BatchOutcome batch, List<HistoryReplay.Call> calls, long agreedTimeMicros) {
                         ConsortiumOracle.Outcome next = Iterators.getNext(expected, null);
-                        Breach.unless(
+                        InvariantViolationException.unless(
                                 next != null
                                         && next.execution().chainHead().equals(batch.chainHead())
                                         && next.calls().equals(calls),

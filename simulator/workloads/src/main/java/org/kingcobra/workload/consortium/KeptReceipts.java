@@ -30,7 +30,7 @@ final class KeptReceipts {
                     .filter(now::votes)
                     .count();
             Proven proven = ProofFile.verify(receipt.file(), chain).toOptional().orElse(null);
-            Breach.unless(
+            InvariantViolationException.unless(
                     voting > Math.max(receipt.f(), now.size().f())
                             ? proven instanceof Proven.Answered answered
                                     && answered.signers().faultsWithstood() == voting - 1

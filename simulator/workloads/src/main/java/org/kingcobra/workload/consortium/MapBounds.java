@@ -20,14 +20,14 @@ final class MapBounds {
         List<List<RangeUsage>> maps = state.mapUsage();
         long heapBytes = 0;
         for (RangeUsage range : Iterables.concat(maps)) {
-            Breach.unless(
+            InvariantViolationException.unless(
                     range.bufferBytes() <= range.bufferHeapBytes() && range.bufferHeapBytes() <= pageBytes / 4,
                     BOUNDED_RESOURCES,
                     "a full buffer is not flushed: %s",
                     range);
             heapBytes += range.bufferHeapBytes();
         }
-        Breach.unless(
+        InvariantViolationException.unless(
                 heapBytes <= 2L * pageBytes, BOUNDED_RESOURCES, "all buffers take %s bytes after a batch", heapBytes);
         // A batch may leave merges to later ones, but only after it has written something.
         if (state.flushedBytes() == 0) {
@@ -39,10 +39,11 @@ final class MapBounds {
     private static void checkMerged(RangeUsage range, long liveBytesMin, long slackBytes) {
         long newerBytes = 0;
         for (long bytes : range.runBytes()) {
-            Breach.unless(bytes > newerBytes, BOUNDED_RESOURCES, "an outgrown run is not merged: %s", range);
+            InvariantViolationException.unless(
+                    bytes > newerBytes, BOUNDED_RESOURCES, "an outgrown run is not merged: %s", range);
             newerBytes += bytes;
         }
-        Breach.unless(
+        InvariantViolationException.unless(
                 range.runBytes().isEmpty()
                         || (range.liveBytes() >= liveBytesMin
                                 && newerBytes + range.bufferBytes() <= range.liveBytes() * 3 / 2 + slackBytes),

@@ -109,14 +109,14 @@ final class ModelSales {
     private final ModelJournal.Cell<Long> refundedMicros;
 
     private final ModelJournal journal;
-    private final ModelPurses purses;
+    private final ModelBalances balances;
     private final Map<Letdown, Long> setbackEndsMicros = new LinkedHashMap<>();
 
-    ModelSales(ModelJournal journal, ModelPurses purses) {
+    ModelSales(ModelJournal journal, ModelBalances balances) {
         this.journal = journal;
         feePerSeat = journal.cell(1L);
         responseSeconds = journal.cell(3_600L);
-        this.purses = purses;
+        this.balances = balances;
         nowMicros = journal.cell(0L);
         seenMicros = journal.cell(0L);
         refundedMicros = journal.cell(0L);
@@ -132,7 +132,7 @@ final class ModelSales {
     }
 
     Sale sale(RequestId id) {
-        Breach.unless(sales.containsKey(id), DEADLINES_ARE_MET, "%s goes on after its end", id);
+        InvariantViolationException.unless(sales.containsKey(id), DEADLINES_ARE_MET, "%s goes on after its end", id);
         return requireNonNull(sales.get(id));
     }
 
@@ -156,14 +156,14 @@ final class ModelSales {
     }
 
     private long spareBond(ClientId seller) {
-        return purses.bonds.of(seller) - purses.leastBonds.of(seller) - staked(seller);
+        return balances.bonds.of(seller) - balances.leastBonds.of(seller) - staked(seller);
     }
 
     /** The money that a seller has beyond what one more warranty for this buyer needs. A party may lock as much as stays free. */
     long moneyMargin(Quotation quote, ClientId buyer) {
         ClientId seller = quote.shelf().seller();
         return spareBond(seller)
-                + purses.free.of(seller)
+                + balances.free.of(seller)
                 - quote.warranty()
                 - sum(sale -> sale.seller().equals(seller) && isOfParty(sale, buyer), Sale::warranty);
     }
@@ -177,7 +177,7 @@ final class ModelSales {
     }
 
     boolean isOfParty(Sale sale, ClientId buyer) {
-        return purses.partyOf(sale.id().buyer()).equals(purses.partyOf(buyer));
+        return balances.partyOf(sale.id().buyer()).equals(balances.partyOf(buyer));
     }
 
     private boolean isCovered(Quotation quote, ClientId buyer) {
@@ -188,7 +188,7 @@ final class ModelSales {
     }
 
     void offer(ClientId seller, RegisterOffer offer) {
-        unless(purses.bonds.of(seller) > 0, MarketStatus.NOT_A_MEMBER);
+        unless(balances.bonds.of(seller) > 0, MarketStatus.NOT_A_MEMBER);
         long warranty = isDisputable(offer.type())
                 ? (offer.price() * offer.warrantyPercent().orElse(200) + 99) / 100
                 : 0;
@@ -218,7 +218,7 @@ final class ModelSales {
     }
 
     private static boolean isServed(ClientId seller, BatchExecutor state) {
-        return !ModelPurses.isRevoked(seller, state) && !state.isSuspended(seller);
+        return !ModelBalances.isRevoked(seller, state) && !state.isSuspended(seller);
     }
 
     private Quotation named(ClientId buyer, Buy order, BatchExecutor state) {
@@ -249,7 +249,7 @@ final class ModelSales {
                         && hasWarranty(quote, order))
                 .filter(quote -> !quote.shelf().seller().equals(buyer)
                         && isServed(quote.shelf().seller(), state)
-                        && !tried.contains(purses.partyOf(quote.shelf().seller())))
+                        && !tried.contains(balances.partyOf(quote.shelf().seller())))
                 .toList();
         unless(!fitting.isEmpty(), MarketStatus.NOT_OFFERED);
         return fitting.stream()
@@ -262,7 +262,7 @@ final class ModelSales {
 
     private Letdown letdown(Quotation quote, ClientId buyer) {
         return new Letdown(
-                quote.shelf().type(), buyer, purses.partyOf(quote.shelf().seller()));
+                quote.shelf().type(), buyer, balances.partyOf(quote.shelf().seller()));
     }
 
     private void setBack(Sale sale) {
@@ -272,13 +272,13 @@ final class ModelSales {
     private void assign(RequestId id, Buy order, Quotation quote, List<String> tried) {
         long deadlineMicros = nowMicros.get() + HOUR_MICROS;
         List<String> parties = Stream.concat(
-                        tried.stream(), Stream.of(purses.partyOf(quote.shelf().seller())))
+                        tried.stream(), Stream.of(balances.partyOf(quote.shelf().seller())))
                 .toList();
         // A panel has five seats. A case has eight steps, and a week for outages.
         CaseTerms terms = new CaseTerms(5 * feePerSeat.get(), 8 * responseSeconds.get() * 1_000_000 + 7 * DAY_MICROS);
         Sale sale = new Sale(
                 new Assignment(id, order, quote, parties, deadlineMicros, terms), SaleStage.ORDERED, 0, deadlineMicros);
-        purses.take(id.buyer(), quote.price() + sale.fee());
+        balances.take(id.buyer(), quote.price() + sale.fee());
         journal.put(sales, id, sale);
     }
 
@@ -307,7 +307,7 @@ final class ModelSales {
         }
         unless(isCovered(sale.quote(), sale.id().buyer()), MarketStatus.WARRANTY_NOT_COVERED);
         long ofBond = Math.min(sale.quote().warranty(), spareBond(sale.seller()));
-        purses.take(sale.seller(), sale.quote().warranty() - ofBond);
+        balances.take(sale.seller(), sale.quote().warranty() - ofBond);
         journal.put(
                 sales,
                 sale.id(),
@@ -334,8 +334,8 @@ final class ModelSales {
 
     private void unlock(Sale sale) {
         if (isEscrowed(sale)) {
-            purses.free.add(sale.id().buyer(), sale.quote().price() + sale.fee());
-            purses.free.add(sale.seller(), sale.warranty() - sale.ofBond());
+            balances.free.add(sale.id().buyer(), sale.quote().price() + sale.fee());
+            balances.free.add(sale.seller(), sale.warranty() - sale.ofBond());
         }
     }
 
@@ -348,8 +348,8 @@ final class ModelSales {
         end(sale);
         long price = sale.quote().price();
         long paid = isEscrowed(sale) ? price : 0;
-        purses.take(sale.id().buyer(), paid);
-        purses.free.add(sale.seller(), paid);
+        balances.take(sale.id().buyer(), paid);
+        balances.free.add(sale.seller(), paid);
         return new TradeSettled(sale.id(), price, /* isPaidToSeller= */ paid == price, 0);
     }
 
@@ -361,8 +361,8 @@ final class ModelSales {
         };
         long fee = sale.assignment().terms().fee();
         long earned = outcome == Verdict.Outcome.UPHELD || outcome == Verdict.Outcome.REJECTED ? fee : 0;
-        purses.owed.add(Commerce.ARBITER.id(), earned);
-        purses.owed.add(sale.id().buyer(), fee - Math.max(0, earned - settled.warrantyLost()));
+        balances.owed.add(Commerce.ARBITER.id(), earned);
+        balances.owed.add(sale.id().buyer(), fee - Math.max(0, earned - settled.warrantyLost()));
         burnt.set(burnt.get() + Math.max(0, settled.warrantyLost() - earned));
         return settled;
     }
@@ -371,8 +371,8 @@ final class ModelSales {
         end(sale);
         setBack(sale);
         long lost = isEscrowed(sale) ? sale.warranty() : sale.ofBond();
-        purses.bonds.add(sale.seller(), -sale.ofBond());
-        purses.take(sale.seller(), lost - sale.ofBond());
+        balances.bonds.add(sale.seller(), -sale.ofBond());
+        balances.take(sale.seller(), lost - sale.ofBond());
         Quotation offer = offers.get(sale.quote().shelf());
         if (offer != null) {
             journal.put(

@@ -21,8 +21,8 @@ import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
@@ -48,13 +48,13 @@ final class PartyChanges {
     }
 
     private final GroupDriver group;
-    private final DailyBusiness business;
-    private final Council council;
+    private final PartyTraffic business;
+    private final ProposalDriver proposalDriver;
 
-    PartyChanges(GroupDriver group, DailyBusiness business) {
+    PartyChanges(GroupDriver group, PartyTraffic business) {
         this.group = group;
         this.business = business;
-        this.council = new Council(group, business);
+        this.proposalDriver = new ProposalDriver(group, business);
     }
 
     /**
@@ -91,7 +91,8 @@ final class PartyChanges {
     private PartyCard approveRotation(String party) {
         Identity key = group.random.below(4) == 0 ? business.keyOf(party) : group.keys.identity("party");
         PartyCard card = group.cards.sign(party, key, group.agreedTime());
-        changeParties(authority -> authority.renew(party, card), council.parties(), keys -> keys.put(party, key));
+        changeParties(
+                authority -> authority.renew(party, card), proposalDriver.parties(), keys -> keys.put(party, key));
         return card;
     }
 
@@ -101,7 +102,7 @@ final class PartyChanges {
         PartyCard card = group.cards.sign(party, key, group.agreedTime());
         changeParties(
                 authority -> authority.replaceLostKey(party, card),
-                council.partiesBesides(party),
+                proposalDriver.partiesBesides(party),
                 keys -> keys.put(party, key));
         return card;
     }
@@ -112,33 +113,34 @@ final class PartyChanges {
      */
     void offerSwappedCard(String hostile, String rival) {
         PartyCard card = group.cards.sign(rival, group.keys.identity("party"), group.agreedTime());
-        Proposal planned = council.propose(hostile, authority -> authority.renew(rival, card));
+        Proposal planned = proposalDriver.propose(hostile, authority -> authority.renew(rival, card));
         requireUnsigned(authority -> authority.renew(hostile, card));
         requireUnsigned(authority -> authority.replaceLostKey(hostile, card));
         requireUnsigned(authority -> authority.admit("newcomer", card, OptionalInt.empty()));
         requireUnsigned(authority -> authority.approve(planned));
 
-        Reply last = council.tryToDecide(planned.command(), council.partiesBesides(rival));
-        Breach.unless(
+        Reply last = proposalDriver.tryToDecide(planned.command(), proposalDriver.partiesBesides(rival));
+        InvariantViolationException.unless(
                 last.is(CoreStatus.APPROVAL_RECORDED),
                 ONE_VOTE,
                 "a rotation without the approval of %s gets %s",
                 rival,
                 last);
-        Proposal lost = council.propose(hostile, authority -> authority.replaceLostKey(rival, card));
-        Breach.unless(
+        Proposal lost = proposalDriver.propose(hostile, authority -> authority.replaceLostKey(rival, card));
+        InvariantViolationException.unless(
                 lost.approvals().size() == 1, ONE_VOTE, "the approvals of a planned rotation count for a lost key");
     }
 
     private void requireUnsigned(Consumer<GroupAuthority> approval) {
         try {
-            approval.accept(council.authority().reviewedBy(command -> {
-                throw new Breach(ONE_VOTE, "a swapped card makes an honest party sign: " + command);
+            approval.accept(proposalDriver.authority().reviewedBy(command -> {
+                throw new InvariantViolationException(
+                        ONE_VOTE, "a swapped card makes an honest party sign: " + command);
             }));
         } catch (IllegalArgumentException refused) {
             return;
         }
-        throw new Breach(ONE_VOTE, "a swapped card is not refused");
+        throw new InvariantViolationException(ONE_VOTE, "a swapped card is not refused");
     }
 
     /** A thief tries to keep the membership busy with new incarnations. */
@@ -158,7 +160,7 @@ final class PartyChanges {
         PartyCard card = group.cards.sign(party, key, group.agreedTime());
         changeParties(
                 authority -> authority.admit(party, card, OptionalInt.empty()),
-                council.parties(),
+                proposalDriver.parties(),
                 keys -> keys.put(party, key));
         awaitVote(card.replicaKey(), () -> {});
         finish();
@@ -173,10 +175,11 @@ final class PartyChanges {
                 < group.configuration().size().f();
         changeParties(
                 authority -> authority.expel(party, OptionalInt.empty(), lowersF),
-                council.parties(),
+                proposalDriver.parties(),
                 keys -> keys.remove(party));
         finish();
-        Breach.unless(replicasOf(party).isEmpty(), ONE_VOTE, "%s keeps a replica after its expulsion", party);
+        InvariantViolationException.unless(
+                replicasOf(party).isEmpty(), ONE_VOTE, "%s keeps a replica after its expulsion", party);
     }
 
     /** The other parties approve a further replica without a thought. The group may refuse it, or let it take its party's vote. */
@@ -187,7 +190,8 @@ final class PartyChanges {
                 ? AuthorityCommands.add(group.freeReplicaId(), key, address)
                 : AuthorityCommands.addSuccessor(
                         group.freeReplicaId(), group.random.pick(group.voters()).replicaId, key, address);
-        if (council.tryToDecide(add.runBy(group.random.below(4) == 0 ? "" : party), council.parties())
+        if (proposalDriver
+                .tryToDecide(add.runBy(group.random.below(4) == 0 ? "" : party), proposalDriver.parties())
                 .isDone()) {
             awaitVote(key, () -> {});
             finish();
@@ -196,7 +200,7 @@ final class PartyChanges {
 
     void addStandby(String party) {
         ClientId key = group.cards.newReplicaKey(party).id();
-        council.decide(authority -> authority
+        proposalDriver.decide(authority -> authority
                 .runBy(party)
                 .addStandby(group.freeReplicaId(), key, group.cards.newAddress().toString()));
         start(key);
@@ -213,7 +217,7 @@ final class PartyChanges {
         boolean isReplaceable = replicasOf(party).size() > 1
                 && replaced < group.configuration().size().f();
         group.call(business.operator(group), new Summarize());
-        Execution batch = group.oracle.outcomes().descendingMap().values().stream()
+        BatchOutcome batch = group.oracle.outcomes().descendingMap().values().stream()
                 .map(ConsortiumOracle.Outcome::execution)
                 .filter(each -> !each.leaves().isEmpty())
                 .findFirst()
@@ -232,7 +236,7 @@ final class PartyChanges {
     private void changeParties(
             Consumer<GroupAuthority> change, List<String> approvers, Consumer<Map<String, Identity>> effect) {
         long number = group.configuration().number() + 1;
-        council.decide(change, approvers);
+        proposalDriver.decide(change, approvers);
         if (group.oracle.isPredicting()) {
             business.round(group);
         }
@@ -244,7 +248,7 @@ final class PartyChanges {
         effect.accept(next);
         business.follow(next);
         Authority actual = group.configuration().authority().orElseThrow();
-        Breach.unless(
+        InvariantViolationException.unless(
                 actual.keysByParty().equals(Maps.transformValues(next, Identity::id))
                         && actual.threshold() == new GroupSize(next.size()).quorum(),
                 CORE_RULES,
@@ -283,7 +287,7 @@ final class PartyChanges {
     private void finish() {
         group.awaitRest();
         group.receipts.check(group.config().chain());
-        Breach.unless(
+        InvariantViolationException.unless(
                 group.voters().size() == business.partyKeys.size(),
                 ONE_VOTE,
                 "a party has no vote among %s",
@@ -300,7 +304,7 @@ final class PartyChanges {
     private void requireReplicasOf(PartyCard card) {
         Set<ClientId> expected = new TreeSet<>(List.of(card.replicaKey()));
         card.standby().ifPresent(standby -> expected.add(standby.key()));
-        Breach.unless(
+        InvariantViolationException.unless(
                 replicasOf(card.party()).equals(expected),
                 CORE_RULES,
                 "%s has other replicas than its card",

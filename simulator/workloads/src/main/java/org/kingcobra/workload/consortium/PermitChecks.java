@@ -33,11 +33,11 @@ final class PermitChecks {
     private static final int EDITS = 12;
 
     private final GroupDriver group;
-    private final DailyBusiness business;
+    private final PartyTraffic business;
     private final ModelPermits model;
     private final List<Identity> keys = new ArrayList<>();
 
-    PermitChecks(GroupDriver group, DailyBusiness business) {
+    PermitChecks(GroupDriver group, PartyTraffic business) {
         this.group = group;
         this.business = business;
         this.model = group.oracle.parties.permits;
@@ -93,34 +93,38 @@ final class PermitChecks {
                         group.call(business.keyOf(party), listing), RecordCodec.of(Permit.Listing.class))
                 .orThrow()
                 .permits();
-        Breach.unless(
+        InvariantViolationException.unless(
                 listed.equals(expected.subList(skipped, expected.size())),
                 CORE_RULES,
                 "%s lists the permits %s",
                 party,
                 listed);
-        Breach.unless(!group.call(keys.get(0), listing).isDone(), CORE_RULES, "a client lists the permits of a party");
+        InvariantViolationException.unless(
+                !group.call(keys.get(0), listing).isDone(), CORE_RULES, "a client lists the permits of a party");
     }
 
     private void checkStandings() {
-        List<Personnel.ShowKey> questions = Lists.transform(keys, key -> new Personnel.ShowKey(key.id()));
+        List<PersonalDataService.ShowKey> questions =
+                Lists.transform(keys, key -> new PersonalDataService.ShowKey(key.id()));
         Iterator<Reply> replies = group.callAll(
-                        business.operator(group), Lists.transform(questions, RequestDraws::named))
+                        business.operator(group), Lists.transform(questions, FactoringRequestGenerator::named))
                 .iterator();
-        for (Personnel.ShowKey question : questions) {
+        for (PersonalDataService.ShowKey question : questions) {
             ClientId key = question.key();
-            var expected = new Personnel.KeyStanding(
+            var expected = new PersonalDataService.KeyStanding(
                     model.ownerOf(key),
                     model.payerOf(key).isPresent() && model.partyOf(key).isEmpty());
             var actual = NamedRequest.answer(question, replies.next()).orThrow();
-            Breach.unless(actual.equals(expected), CORE_RULES, "a service sees %s instead of %s", actual, expected);
+            InvariantViolationException.unless(
+                    actual.equals(expected), CORE_RULES, "a service sees %s instead of %s", actual, expected);
         }
     }
 
     /** Each key sends one envelope. Only those of permitted keys count beyond dispute. */
     private void checkUsage() {
-        List<PartyUsage> before = new Council(group, business).authority().usage();
-        Breach.unless(
+        List<PartyUsage> before =
+                new ProposalDriver(group, business).authority().usage();
+        InvariantViolationException.unless(
                 Lists.transform(before, PartyUsage::party).equals(List.copyOf(business.partyKeys.keySet())),
                 CORE_RULES,
                 "the usage lists %s",
@@ -129,14 +133,14 @@ final class PermitChecks {
         Iterator<PartyUsage> earlier = group.oracle.reference().partyUsage().iterator();
         List<Envelope> sent = keys.stream()
                 .distinct()
-                .map(key -> group.sign(key, List.of(RequestDraws.named(new Summarize()))))
+                .map(key -> group.sign(key, List.of(FactoringRequestGenerator.named(new Summarize()))))
                 .toList();
         group.order(sent);
         for (PartyUsage usage : group.oracle.reference().partyUsage()) {
             PartyUsage old = earlier.next();
             long ordered = usage.orderedBytes() - old.orderedBytes();
             long disputable = usage.disputableBytes() - old.disputableBytes();
-            Breach.unless(
+            InvariantViolationException.unless(
                     usage.keys() == model.quotaUsedBy(usage.party())
                             && usage.keysMax() == model.keysPerPartyMax
                             && ordered - disputable == bytesOf(usage.party(), sent, model::partyOf)

@@ -33,9 +33,9 @@ final class Recoveries {
     /** A history folder of each lost group. */
     final List<Path> lostHistories = new ArrayList<>();
 
-    private final DailyBusiness business;
+    private final PartyTraffic business;
 
-    Recoveries(DailyBusiness business) {
+    Recoveries(PartyTraffic business) {
         this.business = business;
     }
 
@@ -77,7 +77,7 @@ final class Recoveries {
         }
         Consortium parties = lost.cards.signAll(business.partyKeys, lost.agreedTime());
         Backups.Rebuilt rebuilt = rebuildAmongForgeries(lost, honest, cut, parties, rules);
-        Breach.unless(
+        InvariantViolationException.unless(
                 later.isEmpty()
                         || rebuilt.recovery().sequence()
                                 == lost.oracle.reference().sequence(),
@@ -109,7 +109,7 @@ final class Recoveries {
         }
         try {
             Backups.Rebuilt rebuilt = rebuild(lost, all, parties, rules);
-            Breach.unless(
+            InvariantViolationException.unless(
                     rebuilt.recovery().genesis().equals(alone.genesis()),
                     TRUE_RECORDS,
                     "a further backup changes the recovery of batch %s, which now reaches batch %s",
@@ -117,7 +117,8 @@ final class Recoveries {
                     rebuilt.recovery().sequence());
             return rebuilt;
         } catch (IOException e) {
-            throw new Breach(TRUE_RECORDS, "a further backup prevents a recovery: " + e.getMessage());
+            throw new InvariantViolationException(
+                    TRUE_RECORDS, "a further backup prevents a recovery: " + e.getMessage());
         }
     }
 
@@ -173,7 +174,8 @@ final class Recoveries {
         } catch (IOException e) {
             return;
         }
-        throw new Breach(ONE_VOTE, "a recovery accepts a card that one party has made in another's name");
+        throw new InvariantViolationException(
+                ONE_VOTE, "a recovery accepts a card that one party has made in another's name");
     }
 
     /** With one true consent too few, the parties found nothing, whatever comes in its place. */
@@ -197,6 +199,6 @@ final class Recoveries {
         } catch (IllegalArgumentException e) {
             return;
         }
-        throw new Breach(CORE_RULES, "a group is recovered with too few true consents");
+        throw new InvariantViolationException(CORE_RULES, "a group is recovered with too few true consents");
     }
 }

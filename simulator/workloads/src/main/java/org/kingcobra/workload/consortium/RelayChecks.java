@@ -13,7 +13,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.RelayedEnvelope;
 import org.kingcobra.bft.internal.client.ReplicaKeys;
 import org.kingcobra.bft.internal.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.replica.RelayOffers;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
@@ -80,7 +80,7 @@ final class RelayChecks implements ReplicaKeys {
 
     private void expectRefusal(LinkRelayReply.Verdict reason) {
         offer();
-        Breach.unless(
+        InvariantViolationException.unless(
                 relayed.refusal().equals(Optional.of(reason))
                         && relayed.takeReceivers().isEmpty(),
                 CORRECT_REPLIES,
@@ -116,7 +116,7 @@ final class RelayChecks implements ReplicaKeys {
                         .encode());
         Optional<Proven> proven = receipt.flatMap(
                 file -> ProofFile.verify(file, group.founding().chain()).toOptional());
-        Breach.unless(
+        InvariantViolationException.unless(
                 proven.orElse(null) instanceof Proven.Answered answered
                         && answered.request().equals(envelope.operations().get(0))
                         && group.oracle.replyTo(answered.operation()).equals(Optional.of(answered.reply()))
@@ -129,12 +129,12 @@ final class RelayChecks implements ReplicaKeys {
         group.receipts.keep(receipt.orElseThrow(), ((Proven.Answered) proven.orElseThrow()).signers());
     }
 
-    private void answer(ScriptedReplica machine, Execution batch) {
+    private void answer(ScriptedReplica machine, BatchOutcome batch) {
         for (int leaf = 0; leaf < batch.leaves().size(); leaf++) {
             if (!offersOf(machine)
                     .take(batch.leaves().get(leaf), batch.waitingOn())
                     .isEmpty()) {
-                Execution claimed = group.forger.runs(machine) ? group.forger.withFalseAnswer(batch, leaf) : batch;
+                BatchOutcome claimed = group.forger.runs(machine) ? group.forger.withFalseAnswer(batch, leaf) : batch;
                 relayed.receive(
                         machine.replicaId,
                         LinkRelayReply.newBuilder()

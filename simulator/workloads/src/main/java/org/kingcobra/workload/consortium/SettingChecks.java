@@ -25,51 +25,53 @@ final class SettingChecks {
 
     private static final String CORE = "host";
 
-    private final DailyBusiness business;
+    private final PartyTraffic business;
     private int bonus = 1;
 
     /** The storage limit in MiB, by the id of each group that has raised it. */
     private final Map<Digest, Long> raised = new TreeMap<>();
 
-    SettingChecks(DailyBusiness business) {
+    SettingChecks(PartyTraffic business) {
         this.business = business;
     }
 
     void change(GroupDriver group) {
-        Council council = new Council(group, business);
+        ProposalDriver proposalDriver = new ProposalDriver(group, business);
         int next = 10 + group.random.below(1_000);
         String longest = Strings.padStart(String.valueOf(next), ChangeSetting.VALUE_LENGTH_MAX, '0');
-        List<String> parties = council.parties();
-        for (AuthorityCommands.Command invalid :
-                List.of(set(Personnel.BONUS, "much"), set(Personnel.BONUS, "0" + longest), set(Commons.MOTTO, "1"))) {
-            Reply reply = council.send(parties.get(0), invalid);
-            Breach.unless(
+        List<String> parties = proposalDriver.parties();
+        for (AuthorityCommands.Command invalid : List.of(
+                set(PersonalDataService.BONUS, "much"),
+                set(PersonalDataService.BONUS, "0" + longest),
+                set(ScarceResourceService.MOTTO, "1"))) {
+            Reply reply = proposalDriver.send(parties.get(0), invalid);
+            InvariantViolationException.unless(
                     reply.is(CoreStatus.MALFORMED_COMMAND),
                     CORRECT_REPLIES,
                     "the proposer of an invalid setting gets %s",
                     reply);
         }
-        AuthorityCommands.Command valid = set(Personnel.BONUS, longest);
-        long proposal = Council.proposalOf(council.send(parties.get(0), valid));
+        AuthorityCommands.Command valid = set(PersonalDataService.BONUS, longest);
+        long proposal = ProposalDriver.proposalOf(proposalDriver.send(parties.get(0), valid));
         check(group);
-        council.decide(valid.approving(proposal), parties.subList(1, parties.size()));
+        proposalDriver.decide(valid.approving(proposal), parties.subList(1, parties.size()));
         bonus = next;
-        raiseStorageLimit(group, council);
+        raiseStorageLimit(group, proposalDriver);
         check(group);
     }
 
-    private void raiseStorageLimit(GroupDriver group, Council council) {
+    private void raiseStorageLimit(GroupDriver group, ProposalDriver proposalDriver) {
         long current = storedMebibytesMax(group);
-        Reply lowered = council.tryToDecide(storageLimit(current - 1), council.parties());
-        Reply tooHigh = council.tryToDecide(storageLimit(STORABLE_MEBIBYTES + 1), council.parties());
-        Breach.unless(
+        Reply lowered = proposalDriver.tryToDecide(storageLimit(current - 1), proposalDriver.parties());
+        Reply tooHigh = proposalDriver.tryToDecide(storageLimit(STORABLE_MEBIBYTES + 1), proposalDriver.parties());
+        InvariantViolationException.unless(
                 lowered.is(CoreStatus.MALFORMED_COMMAND) && tooHigh.is(CoreStatus.REFUSED),
                 CORRECT_REPLIES,
                 "a lower storage limit gets %s, and one beyond the heaps gets %s",
                 lowered,
                 tooHigh);
         long next = current + 1 + group.random.below(STORABLE_MEBIBYTES - 1);
-        council.decide(storageLimit(next));
+        proposalDriver.decide(storageLimit(next));
         raised.put(group.id(), next);
     }
 
@@ -101,18 +103,21 @@ final class SettingChecks {
     void checkSuccessor(GroupDriver lost, GroupConfig.Rules wanted, GroupDriver successor) {
         long expected = wanted.equals(lost.founding().rules()) ? storedMebibytesMax(lost) : wanted.storedMebibytesMax();
         long actual = storedMebibytesMax(successor);
-        Breach.unless(actual == expected, CORE_RULES, "a successor may store %s MiB instead of %s", actual, expected);
+        InvariantViolationException.unless(
+                actual == expected, CORE_RULES, "a successor may store %s MiB instead of %s", actual, expected);
     }
 
     private static AuthorityCommands.Command set(String name, String value) {
-        return AuthorityCommands.request(new ChangeSetting(name, value).requestTo(Personnel.NAME));
+        return AuthorityCommands.request(new ChangeSetting(name, value).requestTo(PersonalDataService.NAME));
     }
 
     void check(GroupDriver group) {
-        int actual = group.call(business.operator(group), new Personnel.ShowBonuses())
+        int actual = group.call(business.operator(group), new PersonalDataService.ShowBonuses())
                 .amount();
-        Breach.unless(actual == bonus, CORRECT_REPLIES, "a setting is %s instead of %s", actual, bonus);
+        InvariantViolationException.unless(
+                actual == bonus, CORRECT_REPLIES, "a setting is %s instead of %s", actual, bonus);
         long limit = group.oracle.reference().storage().bytesMax() >> 20;
-        Breach.unless(limit == storedMebibytesMax(group), CORE_RULES, "the storage limit is %s MiB", limit);
+        InvariantViolationException.unless(
+                limit == storedMebibytesMax(group), CORE_RULES, "the storage limit is %s MiB", limit);
     }
 }

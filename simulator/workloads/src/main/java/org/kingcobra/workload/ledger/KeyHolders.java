@@ -12,7 +12,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.LedgerStatus;
-import org.kingcobra.workload.consortium.LoneGroup;
+import org.kingcobra.workload.consortium.SingleExecutorGroup;
 
 /** The keys of a run, with their parties. It changes them in the group too. */
 final class KeyHolders {
@@ -24,12 +24,12 @@ final class KeyHolders {
     /** Each key that has ever been able to send. */
     final List<Identity> signers = new ArrayList<>();
 
-    private final LoneGroup group;
+    private final SingleExecutorGroup group;
     private final Map<ClientId, String> accounts = new TreeMap<>();
     private final Set<ClientId> consenting = new TreeSet<>();
     private final Set<ClientId> revoked = new TreeSet<>();
 
-    KeyHolders(LoneGroup group) {
+    KeyHolders(SingleExecutorGroup group) {
         this.group = group;
         List<String> parties = List.copyOf(group.partyKeys().keySet());
         group.partyKeys().forEach(this::add);

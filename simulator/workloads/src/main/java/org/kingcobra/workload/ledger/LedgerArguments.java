@@ -58,7 +58,7 @@ final class LedgerArguments {
 
     ClientId receiver() {
         if (!isOneIn(10)) {
-            return isOneIn(6) ? Cashier.ACCOUNT : signer();
+            return isOneIn(6) ? LedgerCallerService.ACCOUNT : signer();
         }
         ClientId fresh = coins.group.newKey().id();
         if (coins.keys.partyCount() > 0 && !isOneIn(4)) {

@@ -66,7 +66,7 @@ import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.TrailProof;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.sim.report.SimReport;
-import org.kingcobra.workload.consortium.LoneGroup;
+import org.kingcobra.workload.consortium.SingleExecutorGroup;
 
 /** Sends each request to the ledger and to the models, and compares answers, hops, events, totals and tables. */
 final class LedgerOracle {
@@ -76,11 +76,11 @@ final class LedgerOracle {
     final ModelEscrows escrows;
     final ModelContracts contracts;
 
-    private final LoneGroup group;
+    private final SingleExecutorGroup group;
     private final SimReport.Marks marks;
     private final Map<Class<?>, Function<LedgerStep, Object>> rules = new LinkedHashMap<>();
 
-    LedgerOracle(LedgerSetup setup, LoneGroup group, SimReport.Marks marks) {
+    LedgerOracle(LedgerSetup setup, SingleExecutorGroup group, SimReport.Marks marks) {
         this.group = group;
         this.marks = marks;
         coins = new ModelCoins(setup, group);
@@ -282,7 +282,7 @@ final class LedgerOracle {
 
     void sendThroughService(Identity key, Request<?> request) {
         OperationId operation = group.nextOperation(key.id());
-        Cashier.PassOn order = new Cashier.PassOn(NamedRequest.payloadOf(request));
+        LedgerCallerService.PassOn order = new LedgerCallerService.PassOn(NamedRequest.payloadOf(request));
         Reply reply = group.call(key, RequestedOperation.of(order));
         judge(
                 request,

@@ -53,6 +53,6 @@ record LedgerSetup(LedgerConfiguration configuration, List<String> parties, long
                     service.space().journal().storage().limitTo(storageBytes);
                     return new LedgerService(configuration, service);
                 }),
-                Services.mount(Cashier.TAG, "cashier", Cashier::new));
+                Services.mount(LedgerCallerService.TAG, "cashier", LedgerCallerService::new));
     }
 }

@@ -10,12 +10,12 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.LedgerStatus;
-import org.kingcobra.workload.consortium.Breach;
+import org.kingcobra.workload.consortium.InvariantViolationException;
 
 /**
  * One request that the ledger has executed. The models predict its outcome, and read the true one only where the ledger has a choice.
  *
- * @param isOfService whether it came through the {@link Cashier}
+ * @param isOfService whether it came through the {@link LedgerCallerService}
  * @param reply the ledger's own
  */
 record LedgerStep(Object request, OperationId operation, boolean isOfService, Reply reply) {
@@ -39,11 +39,11 @@ record LedgerStep(Object request, OperationId operation, boolean isOfService, Re
     }
 
     void check(boolean holds, String otherwise) {
-        Breach.unless(holds, MONEY_IS_CONSERVED, "%s %s", this, otherwise);
+        InvariantViolationException.unless(holds, MONEY_IS_CONSERVED, "%s %s", this, otherwise);
     }
 
     void expect(String subject, Object expected, Object actual) {
-        Breach.unless(
+        InvariantViolationException.unless(
                 expected.equals(actual),
                 MONEY_IS_CONSERVED,
                 "after %s, %s should be %s, and is %s",

@@ -4,7 +4,7 @@ import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.workload.consortium.LoneGroup;
+import org.kingcobra.workload.consortium.SingleExecutorGroup;
 
 /** The ledger alone, with any request from any key and small limits. A model predicts each answer, hop and event. */
 public final class LedgerWorkload implements StandaloneWorkload {
@@ -31,17 +31,17 @@ public final class LedgerWorkload implements StandaloneWorkload {
     public SimReport run(Scenario scenario) {
         RandomStream random = RandomStream.named(scenario.seed(), NAME);
         LedgerSetup setup = LedgerSetup.draw(random);
-        LoneGroup group = new LoneGroup(
+        SingleExecutorGroup group = new SingleExecutorGroup(
                 setup.parties(),
                 setup.mounts(),
-                thrown -> thrown.toString().contains(Cashier.Objection.UNLUCKY_REFUND.name()));
+                thrown -> thrown.toString().contains(LedgerCallerService.Objection.UNLUCKY_REFUND.name()));
         SimReport.Marks marks = new SimReport.Marks();
         return group.report(scenario, marks, () -> {
             LedgerOracle oracle = new LedgerOracle(setup, group, marks);
-            LedgerDraws draws = new LedgerDraws(oracle, random);
-            draws.begin();
+            LedgerRequestGenerator generator = new LedgerRequestGenerator(oracle, random);
+            generator.begin();
             for (int step = 1; step <= scenario.load().operationsPerClient(); step++) {
-                draws.step();
+                generator.step();
                 if (step % STEPS_PER_AUDIT == 0) {
                     oracle.audit();
                 }

@@ -31,8 +31,8 @@ import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.Supply;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.workload.consortium.LoneGroup;
 import org.kingcobra.workload.consortium.ModelJournal;
+import org.kingcobra.workload.consortium.SingleExecutorGroup;
 
 /**
  * The expected coins and hops. The ledger may choose the coins for an amount, and may make change. So this model follows those
@@ -75,7 +75,7 @@ final class ModelCoins {
     /** The group setting. */
     long supplyCap;
 
-    final LoneGroup group;
+    final SingleExecutorGroup group;
     final KeyHolders keys;
     final Map<Long, Piece> pieces = new LinkedHashMap<>();
     final List<Movement> hops = new ArrayList<>();
@@ -108,7 +108,7 @@ final class ModelCoins {
     private int hopsBeforePeriod;
     private long nextReapMicros;
 
-    ModelCoins(LedgerSetup setup, LoneGroup group) {
+    ModelCoins(LedgerSetup setup, SingleExecutorGroup group) {
         this.setup = setup;
         supplyCap = setup.configuration().supplyCap();
         this.group = group;

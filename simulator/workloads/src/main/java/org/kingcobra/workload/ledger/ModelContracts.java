@@ -178,7 +178,7 @@ final class ModelContracts {
                 "gives evidence that can be altered");
         coins.journal.add(
                 coins.events,
-                Cashier.Overheard.of(new DoubleSpendAttempted(
+                LedgerCallerService.Overheard.of(new DoubleSpendAttempted(
                         slip.payer(), slip.receiver(), new CoinId(fraud.serial()), spent.bytes())));
         return answer;
     }
@@ -210,7 +210,8 @@ final class ModelContracts {
         }
         step.check(committed.add(joint.id()), "executes twice");
         remember(joint, coins.keys.accountOf(step.client()));
-        coins.journal.add(coins.events, new Cashier.Overheard(joint.id().bytes()));
+        coins.journal.add(
+                coins.events, new LedgerCallerService.Overheard(joint.id().bytes()));
         return Done.DONE;
     }
 

@@ -38,7 +38,7 @@ final class ModelEscrows {
     record Pledge(
             EscrowId id, ClientId payer, ClientId payee, long deadlineMicros, List<Long> named, String reference) {
         boolean isOfService() {
-            return id.issuer() == Cashier.TAG;
+            return id.issuer() == LedgerCallerService.TAG;
         }
 
         boolean isForSlips() {
@@ -92,7 +92,9 @@ final class ModelEscrows {
         unless(
                 payments.payable(payer, hold.payee(), hold.amount(), step) == hold.amount(),
                 LedgerStatus.AMOUNT_NOT_PAYABLE);
-        EscrowId id = hold.name().map(name -> new EscrowId(Cashier.TAG, name)).orElseGet(() -> chosenId(hold, step));
+        EscrowId id = hold.name()
+                .map(name -> new EscrowId(LedgerCallerService.TAG, name))
+                .orElseGet(() -> chosenId(hold, step));
         Pledge pledge = new Pledge(id, payer, hold.payee(), deadlineAfter(hold.timeout()), List.of(), hold.reference());
         requireTerms(pledge, /* hasCoins= */ true);
         lock(pledge, hold.amount(), 1, LedgerStatus.TOO_MANY_ESCROWS, step);
@@ -101,7 +103,7 @@ final class ModelEscrows {
 
     private static EscrowId chosenId(Command<Money.Held> hold, LedgerStep step) {
         return new EscrowId(
-                Cashier.TAG,
+                LedgerCallerService.TAG,
                 step.reply().isDone() ? step.answer(hold).escrow().name() : ByteString.copyFromUtf8("refused"));
     }
 
@@ -217,7 +219,7 @@ final class ModelEscrows {
         } else {
             coins.journal.add(
                     coins.events,
-                    Cashier.Overheard.of(
+                    LedgerCallerService.Overheard.of(
                             new EscrowReleased(pledge.id(), pledge.payer(), pledge.payee(), locked.value())));
         }
         return Done.DONE;
@@ -245,7 +247,7 @@ final class ModelEscrows {
     }
 
     Done refund(Money.Refund refund, LedgerStep step) {
-        boolean isByIssuer = step.isOfService() && refund.escrow().issuer() == Cashier.TAG;
+        boolean isByIssuer = step.isOfService() && refund.escrow().issuer() == LedgerCallerService.TAG;
         if (isByIssuer && !open.containsKey(refund.escrow())) {
             return Done.DONE;
         }
@@ -256,7 +258,7 @@ final class ModelEscrows {
             unless(pledge.payee().equals(step.client()), LedgerStatus.NOT_THE_PAYEE);
             unless(!pledge.isForSlips(), LedgerStatus.SET_ASIDE_FOR_SLIPS);
         }
-        unless(isByIssuer || announceRefund(locked), Cashier.Objection.UNLUCKY_REFUND);
+        unless(isByIssuer || announceRefund(locked), LedgerCallerService.Objection.UNLUCKY_REFUND);
         coins.followChange(pledge.isOfService() ? List.of(pledge.payer()) : List.of(), step);
         return Done.DONE;
     }
@@ -270,10 +272,10 @@ final class ModelEscrows {
         Pledge pledge = locked.pledge();
         EscrowRefunded event =
                 new EscrowRefunded(pledge.id(), pledge.payer(), pledge.payee(), locked.value(), isDue(locked));
-        if (Cashier.accepts(event)) {
-            coins.journal.add(coins.events, Cashier.Overheard.of(event));
+        if (LedgerCallerService.accepts(event)) {
+            coins.journal.add(coins.events, LedgerCallerService.Overheard.of(event));
         }
-        return Cashier.accepts(event);
+        return LedgerCallerService.accepts(event);
     }
 
     long nextDueMicros() {

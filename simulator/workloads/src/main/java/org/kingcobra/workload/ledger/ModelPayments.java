@@ -189,7 +189,7 @@ final class ModelPayments {
 
     Done grant(Money.Grant grant, LedgerStep step) {
         requireMint(step);
-        isCashierGranted = grant.serviceTag() == Cashier.TAG ? grant.isGranted() : isCashierGranted;
+        isCashierGranted = grant.serviceTag() == LedgerCallerService.TAG ? grant.isGranted() : isCashierGranted;
         return Done.DONE;
     }
 
@@ -243,7 +243,10 @@ final class ModelPayments {
         int hops = coins.hops.size() - hopsBefore;
         checkHops(hops, paid.size(), step);
         noteLongList();
-        if (payee.equals(Cashier.ACCOUNT) && !mayHaveUnlistedCoins && hops < HOPS_MAX / 2 && !coins.mayLackChange()) {
+        if (payee.equals(LedgerCallerService.ACCOUNT)
+                && !mayHaveUnlistedCoins
+                && hops < HOPS_MAX / 2
+                && !coins.mayLackChange()) {
             // This account never locks a coin, so the ledger may merge all that it has received by amount.
             long small = small(payee)
                     .filter(coin -> !ModelCoins.isNamed(coin.newest().kind())
@@ -255,7 +258,7 @@ final class ModelPayments {
     }
 
     private void noteLongList() {
-        mayHaveUnlistedCoins |= coins.free(Cashier.ACCOUNT).size() > HOPS_MAX;
+        mayHaveUnlistedCoins |= coins.free(LedgerCallerService.ACCOUNT).size() > HOPS_MAX;
     }
 
     private Stream<ModelCoins.Piece> small(ClientId holder) {
@@ -291,15 +294,18 @@ final class ModelPayments {
     }
 
     long payOut(Money.Payout payout, LedgerStep step) {
-        long amount = payable(Cashier.ACCOUNT, payout.payee(), payout.amount(), step);
-        return follow(Cashier.ACCOUNT, payout.payee(), amount, payout.reference(), step)
+        long amount = payable(LedgerCallerService.ACCOUNT, payout.payee(), payout.amount(), step);
+        return follow(LedgerCallerService.ACCOUNT, payout.payee(), amount, payout.reference(), step)
                 .amount();
     }
 
     long burn(Money.Burn burn, LedgerStep step) {
-        long amount = payable(Cashier.ACCOUNT, Cashier.ACCOUNT, burn.amount(), step);
-        coins.followChange(List.of(Cashier.ACCOUNT), step);
-        step.expect("the burnt value", amount, coins.value(coins.followLocks(Cashier.ACCOUNT, CoinCondition.RETIRED)));
+        long amount = payable(LedgerCallerService.ACCOUNT, LedgerCallerService.ACCOUNT, burn.amount(), step);
+        coins.followChange(List.of(LedgerCallerService.ACCOUNT), step);
+        step.expect(
+                "the burnt value",
+                amount,
+                coins.value(coins.followLocks(LedgerCallerService.ACCOUNT, CoinCondition.RETIRED)));
         return amount;
     }
 

@@ -20,7 +20,7 @@ import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.report.SimReport;
-import org.kingcobra.workload.consortium.LoneGroup;
+import org.kingcobra.workload.consortium.SingleExecutorGroup;
 
 /**
  * Predicts the replies and the state of a replicated ledger with the models of this package.
@@ -32,7 +32,7 @@ import org.kingcobra.workload.consortium.LoneGroup;
 public final class ReferenceLedger implements Model {
     private static final long AMPLE_BYTES = 1L << 30;
 
-    private final LoneGroup group;
+    private final SingleExecutorGroup group;
     private final LedgerOracle oracle;
     private final ImmutableMap<ClientId, Identity> holders;
 
@@ -46,7 +46,7 @@ public final class ReferenceLedger implements Model {
     public ReferenceLedger(LedgerConfiguration configuration, List<Identity> holders) {
         LedgerSetup setup = new LedgerSetup(configuration, List.of(), AMPLE_BYTES, AMPLE_BYTES);
         this.holders = Maps.uniqueIndex(holders, Identity::id);
-        group = new LoneGroup(setup.parties(), setup.mounts(), thrown -> false);
+        group = new SingleExecutorGroup(setup.parties(), setup.mounts(), thrown -> false);
         oracle = new LedgerOracle(setup, group, new SimReport.Marks());
         stranger = group.newKey();
     }

@@ -24,7 +24,7 @@ import org.kingcobra.workload.market.Participant.Role;
 /**
  * A member of the court. It runs the shipped {@link Arbiter} and {@link Litigant} when it hears that its turn is due, and
  * sometimes in case that event was lost. A corrupt arbiter votes wrongly, and tries to reveal a vote that it has not sealed.
- * Members also complain about each other at the {@link ClaimDesk}.
+ * Members also complain about each other at the {@link DisputingService}.
  */
 final class CourtActivity implements Activity {
     private static final int ONE_IN_POLLS = 8;
@@ -89,7 +89,7 @@ final class CourtActivity implements Activity {
         }
         if (random.below(ONE_IN_COMPLAINTS) == 0) {
             ByteString work = random.below(2) == 0 ? TradeActivity.GOOD : ByteString.EMPTY;
-            role.expect(client.submit(new ClaimDesk.Complain(role.other(random), work)));
+            role.expect(client.submit(new DisputingService.Complain(role.other(random), work)));
         }
     }
 

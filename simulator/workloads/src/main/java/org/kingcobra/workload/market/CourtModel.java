@@ -119,7 +119,7 @@ final class CourtModel {
     /** The replies whose batch may have convicted their buyer. */
     private final ListMultimap<ClientId, Trade> newReplies = ArrayListMultimap.create();
 
-    /** The claimant of each dispute of the {@link ClaimDesk}, until its handler gets the verdict. */
+    /** The claimant of each dispute of the {@link DisputingService}, until its handler gets the verdict. */
     private final Map<Long, ClientId> claimants = new TreeMap<>();
 
     private final Map<Long, Verdict> undelivered = new TreeMap<>();
@@ -151,7 +151,7 @@ final class CourtModel {
             openCases.add(NamedRequest.answer(dispute, reply).orThrow());
             trade(dispute.request()).ifPresent(trade -> trade.isDisputed = true);
         });
-        NamedRequest.decode(payload, ClaimDesk.Complain.class).ifPresent(complaint -> {
+        NamedRequest.decode(payload, DisputingService.Complain.class).ifPresent(complaint -> {
             long number = NamedRequest.answer(complaint, reply).orThrow();
             openCases.add(number);
             claimants.put(number, signer);
@@ -217,7 +217,7 @@ final class CourtModel {
     }
 
     /** A handler gets each verdict of its own service once, and acts for the claimant. */
-    void heard(ClaimDesk.ClaimSettled event) {
+    void heard(DisputingService.ClaimSettled event) {
         Verdict verdict = undelivered.remove(event.caseNumber());
         if (!event.client().equals(claimants.remove(event.caseNumber()))
                 || verdict == null
@@ -227,9 +227,11 @@ final class CourtModel {
         tally.count(Kind.SERVICE_VERDICTS);
     }
 
-    /** The prices that the {@link ClaimDesk} must still hold. None may expire before its verdict is delivered. */
+    /**
+     * The prices that the {@link DisputingService} must still hold. None may expire before its verdict is delivered.
+     */
     long escrowedForClaims() {
-        return claimants.size() * ClaimDesk.PRICE;
+        return claimants.size() * DisputingService.PRICE;
     }
 
     private void decided(long number, Verdict.Decision decision) {

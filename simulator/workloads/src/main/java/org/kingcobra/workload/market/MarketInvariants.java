@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -70,7 +70,7 @@ final class MarketInvariants implements Check {
     private final Set<ClientId> convicted = new TreeSet<>();
 
     /** The batches whose events the model has not received yet. A replica may report one before an earlier one. */
-    private final TreeMap<Long, Execution> unheard = new TreeMap<>();
+    private final TreeMap<Long, BatchOutcome> unheard = new TreeMap<>();
 
     private long heard;
     private long checked;
@@ -194,7 +194,7 @@ final class MarketInvariants implements Check {
                 .forEach(what -> add(FUSION_IS_SOUND, event, what));
     }
 
-    private void hear(Execution.Answer leaf) {
+    private void hear(BatchOutcome.Answer leaf) {
         String topic = leaf.topic().orElse("");
         if (topic.equals(NamedRequest.topic(Verdict.class, ""))) {
             event(leaf, Verdict.class).ifPresent(known.model().court()::heard);
@@ -206,12 +206,13 @@ final class MarketInvariants implements Check {
             event(leaf, MarketEvents.RequestClosed.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(TradeSettled.class, ""))) {
             event(leaf, TradeSettled.class).ifPresent(known.model()::heard);
-        } else if (topic.equals(NamedRequest.topic(ClaimDesk.ClaimSettled.class, ""))) {
-            event(leaf, ClaimDesk.ClaimSettled.class).ifPresent(known.model().court()::heard);
+        } else if (topic.equals(NamedRequest.topic(DisputingService.ClaimSettled.class, ""))) {
+            event(leaf, DisputingService.ClaimSettled.class)
+                    .ifPresent(known.model().court()::heard);
         }
     }
 
-    private static <E> Optional<E> event(Execution.Answer leaf, Class<E> type) {
+    private static <E> Optional<E> event(BatchOutcome.Answer leaf, Class<E> type) {
         try {
             return RecordCodec.of(type)
                     .tryDecode(Leaf.parseFrom(leaf.leaf()).getEvent().getPayload());

@@ -228,7 +228,8 @@ final class MarketModel implements Model {
                             goods -> replied(NamedRequest.answer(goods, reply).orThrow()));
             NamedRequest.decode(payload, CourtCommands.Dispute.class)
                     .ifPresent(dispute -> routing.disputed(dispute.request()));
-            NamedRequest.decode(payload, ClaimDesk.Complain.class).ifPresent(complaint -> payersByAmount.add(signer));
+            NamedRequest.decode(payload, DisputingService.Complain.class)
+                    .ifPresent(complaint -> payersByAmount.add(signer));
         }
     }
 

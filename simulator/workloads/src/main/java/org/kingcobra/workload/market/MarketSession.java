@@ -71,7 +71,7 @@ final class MarketSession implements Session {
                 Court.mount(CourtRules.defaults(authority, setting.clients())
                         .withBond(BOND)
                         .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))),
-                Services.mount("claims", ClaimDesk::new));
+                Services.mount("claims", DisputingService::new));
     }
 
     @Override

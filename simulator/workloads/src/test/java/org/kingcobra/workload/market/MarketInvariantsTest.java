@@ -20,7 +20,7 @@ import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.ClientId;
@@ -123,19 +123,19 @@ class MarketInvariantsTest {
 
     private void look() {
         long sequence = harness.sequence();
-        List<Execution.Answer> events = harness.events().stream()
+        List<BatchOutcome.Answer> events = harness.events().stream()
                 .skip(eventsSeen)
                 .map(event -> {
                     Leaf.Builder leaf = Leaf.newBuilder();
                     leaf.getEventBuilder().setPayload(event.payload());
-                    return new Execution.Answer(
+                    return new BatchOutcome.Answer(
                             Optional.empty(),
                             Optional.of(event.topic()),
                             leaf.build().toByteString());
                 })
                 .toList();
         eventsSeen += events.size();
-        Execution execution = new Execution(sequence, harness.chainHead(), events, new MerkleTree(List.of()));
+        BatchOutcome execution = new BatchOutcome(sequence, harness.chainHead(), events, new MerkleTree(List.of()));
         invariants.on(new Executed(sequence, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
     }
 

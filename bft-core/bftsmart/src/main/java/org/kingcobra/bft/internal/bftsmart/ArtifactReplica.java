@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactDelivery.ReplicaControl;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.ArtifactView;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.FreshKeys;
-import org.kingcobra.bft.internal.bftsmart.Guard.QueueBytes;
+import org.kingcobra.bft.internal.bftsmart.MessageGuard.QueueBytes;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.slf4j.Logger;
@@ -150,10 +150,11 @@ final class ArtifactReplica implements ReplicaControl {
         artifact = new Artifact(built, membership, pool);
         Validity validity = new Validity(batchLimits, pool, application::admits);
         certificates.linked(built.getCommunication().getServersConn());
-        Guard.Collaborators collaborators = new Guard.Collaborators(pool, watch, validity, certificates, this);
+        MessageGuard.Collaborators collaborators =
+                new MessageGuard.Collaborators(pool, watch, validity, certificates, this);
         long fetchDelayMillis =
                 Math.max(FETCH_DELAY_MILLIS_MIN, settings.leaderTimeout().toMillis() / 4);
-        new Guard(built, size, collaborators, bytes, fetchDelayMillis).install();
+        new MessageGuard(built, size, collaborators, bytes, fetchDelayMillis).install();
     }
 
     private ArtifactPool.Limits poolLimits(QueueBytes bytes) {

@@ -21,9 +21,9 @@ import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.runtime.FailureLog;
 import org.kingcobra.bft.internal.runtime.GroupClient;
@@ -126,12 +126,12 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         if (!isRunning()) {
             return;
         }
-        Optional<Execution> execution = services.call(batch, () -> execute(batch));
+        Optional<BatchOutcome> execution = services.call(batch, () -> execute(batch));
         unfinished = execution.map(done -> unfinished(batch, done)).orElse(List.of());
         execution.ifPresent(done -> answer(batch, done));
     }
 
-    private static List<ByteString> unfinished(DecidedBatch batch, Execution execution) {
+    private static List<ByteString> unfinished(DecidedBatch batch, BatchOutcome execution) {
         return execution.waitingOn().isEmpty()
                 ? List.of()
                 : batch.envelopes().stream()
@@ -144,16 +144,16 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         return unfinished;
     }
 
-    private Execution execute(DecidedBatch batch) {
+    private BatchOutcome execute(DecidedBatch batch) {
         synchronized (executor) {
-            Execution execution = executor.apply(batch);
+            BatchOutcome execution = executor.apply(batch);
             failures.warn(executor.takeRefusals(), System.nanoTime());
             time = StateTime.of(executor);
             return execution;
         }
     }
 
-    private void answer(DecidedBatch batch, Execution execution) {
+    private void answer(DecidedBatch batch, BatchOutcome execution) {
         var unused = failures.write(execution.failures(), System.nanoTime());
         if (replies.answersClient(execution)) {
             hasServedClient.set(true);

@@ -25,9 +25,9 @@ import org.kingcobra.bft.model.GroupSize;
 /**
  * Checks that a quorum has accepted exactly the bytes of a decision, and records this replica's own ACCEPTs.
  *
- * <p>Agreement rests on two rules kept here and in {@link Guard}: a batch executes only if a quorum accepted its digest
- * in one epoch, and a correct replica accepts one digest per instance, across all epochs. Two quorums share a correct
- * replica, so no leader change, however unsound, makes two correct replicas execute different batches.
+ * <p>Agreement rests on two rules kept here and in {@link MessageGuard}: a batch executes only if a quorum accepted its
+ * digest in one epoch, and a correct replica accepts one digest per instance, across all epochs. Two quorums share a
+ * correct replica, so no leader change, however unsound, makes two correct replicas execute different batches.
  */
 final class Certificates {
     private final GroupSize size;

@@ -4,7 +4,7 @@
  * <p>The BFT-SMaRt library, which comments call the <i>artifact</i>, supplies consensus and leader change. The adapter
  * adds a filter for incoming messages, a request pool, a leader timeout, and a check of each decision before execution.
  * It does not use the library's client, state transfer or open ports. Start reading at {@link BftSmartEngine}, and
- * continue with the filter, {@link Guard}.
+ * continue with the filter, {@link MessageGuard}.
  *
  * <p>{@link BftSmartProvider} is discovered through {@link java.util.ServiceLoader}, and only the benchmarks import a
  * class from here ({@link QuietOutput}). Only this package and the benchmarks may import BFT-SMaRt's classes. The code

@@ -4,7 +4,7 @@
  * <p>Start with {@link MoneyFlowGraph}, an immutable graph with one edge for each pair of payer and payee.
  *
  * <ul>
- *   <li>{@link Components} and {@link Cores} find clusters and hubs.
+ *   <li>{@link Components} and {@link HubAnalysis} find clusters and hubs.
  *   <li>{@link MaximumFlow} and {@link VertexCut} bound the money that can have passed between two accounts, and find
  *       the essential intermediaries.
  *   <li>{@link FlowAnomaly} and {@link GainCycles} find outliers and arbitrage. Their findings are statistical

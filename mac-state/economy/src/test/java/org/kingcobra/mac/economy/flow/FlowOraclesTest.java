@@ -100,11 +100,12 @@ class FlowOraclesTest {
     void theCoresAreThoseOfTheExample() {
         assertEquals(
                 lists("a b c d mint,"),
-                Stream.of(2, 3).map(Cores.of(NOTES)::core).toList());
+                Stream.of(2, 3).map(HubAnalysis.of(NOTES)::core).toList());
         assertEquals(
                 lists("a b c d,a b c d mint,a b c d sink,,"),
                 Stream.of(new int[][] {{1, 1}, {0, 1}, {1, 0}, {0, 2}, {2, 0}})
-                        .map(least -> Cores.directed(NOTES, least[0], least[1]).parties())
+                        .map(least ->
+                                HubAnalysis.directed(NOTES, least[0], least[1]).parties())
                         .toList());
     }
 
@@ -238,7 +239,7 @@ class FlowOraclesTest {
     @Test
     void falseCertificatesAreRefused() {
         MaximumFlow<String> flow = MaximumFlow.of(NOTES, "mint", "sink");
-        Cores<String> cores = Cores.of(NOTES);
+        HubAnalysis<String> cores = HubAnalysis.of(NOTES);
         List<List<String>> one = List.of(NOTES.parties());
         Function<Policy, PovertyProgramme<String>> toy = policy -> new PovertyProgramme<>(TOY, Map.of(), policy);
         List<Executable> checks = List.of(
@@ -250,12 +251,12 @@ class FlowOraclesTest {
                 () -> new VertexCut<>("mint", "sink", List.of("a", "b"), lists("b d,a c d")).verify(NOTES),
                 () -> new Components<>(one, one).verify(NOTES),
                 () -> new Components<>(lists("mint,a,c,b d,sink"), one).verify(NOTES),
-                () -> new Cores<>(Maps.transformValues(cores.numbers(), number -> 1), cores.peelingOrder())
+                () -> new HubAnalysis<>(Maps.transformValues(cores.numbers(), number -> 1), cores.peelingOrder())
                         .verify(NOTES),
-                () -> new Cores<>(Maps.transformValues(cores.numbers(), number -> 2), cores.peelingOrder())
+                () -> new HubAnalysis<>(Maps.transformValues(cores.numbers(), number -> 2), cores.peelingOrder())
                         .verify(NOTES),
-                () -> new Cores.DirectedCore<>(1, 1, List.of(), NOTES.parties()).verify(NOTES),
-                () -> new Cores.DirectedCore<>(1, 1, NOTES.parties(), List.of()).verify(NOTES),
+                () -> new HubAnalysis.DirectedCore<>(1, 1, List.of(), NOTES.parties()).verify(NOTES),
+                () -> new HubAnalysis.DirectedCore<>(1, 1, NOTES.parties(), List.of()).verify(NOTES),
                 () -> GainCycles.<String>of(List.of()).verify(List.of(new Exchange<>("a", "a", 1, 2))),
                 () -> toy.apply(new Policy(40, 40, 31))
                         .verify(toy.apply(new Policy(40, 40, 30)).solve()),

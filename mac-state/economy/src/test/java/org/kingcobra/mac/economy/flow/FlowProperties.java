@@ -140,14 +140,14 @@ class FlowProperties {
         MoneyFlowGraph<Integer> graph = graph(payments);
         assertEquals(
                 largest(set -> isDense(set, k + l, (a, b) -> graph.amount(a, b) + graph.amount(b, a) > 0)),
-                Cores.of(graph).core(k + l));
-        List<Integer> core = Cores.directed(graph, k, l).parties();
+                HubAnalysis.of(graph).core(k + l));
+        List<Integer> core = HubAnalysis.directed(graph, k, l).parties();
         assertEquals(
                 largest(set -> isDense(set, k, (a, b) -> graph.amount(b, a) > 0)
                         && isDense(set, l, (a, b) -> graph.amount(a, b) > 0)),
                 core);
-        assertTrue(core.containsAll(Cores.directed(graph, k + 1, l).parties())
-                && core.containsAll(Cores.directed(graph, k, l + 1).parties()));
+        assertTrue(core.containsAll(HubAnalysis.directed(graph, k + 1, l).parties())
+                && core.containsAll(HubAnalysis.directed(graph, k, l + 1).parties()));
     }
 
     private static List<Integer> largest(Predicate<Set<Integer>> test) {

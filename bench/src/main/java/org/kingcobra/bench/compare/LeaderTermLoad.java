@@ -1,0 +1,53 @@
+package org.kingcobra.bench.compare;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.kingcobra.bench.measure.ClosedLoop;
+import org.kingcobra.bench.measure.Load;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+
+/**
+ * A load whose window spans whole terms. A window of a fixed time could miss a slow leader's term, or hold nothing else.
+ *
+ * @param changes counts the changes of the leader
+ * @param count of terms in one window
+ */
+record LeaderTermLoad(ClosedLoop loop, LongSupplier changes, int count, Duration term) implements Load {
+    /** A leader that serves this multiple of its term counts as permanent. */
+    private static final int OVERRUN_MAX = 5;
+
+    private static final int LONGEST_TERM_MILLIS = 600_000;
+
+    /** The default term; empty in a build whose leaders have no terms. */
+    static Optional<Duration> defaultTerm() {
+        return PortableOptions.defaultLeaderTerm();
+    }
+
+    static EngineSettings endless() {
+        return PortableOptions.withLeaderTerm(Duration.ofMillis(LONGEST_TERM_MILLIS));
+    }
+
+    @Override
+    public Window run(long nanos) {
+        var unusedRestOfTerm = through(1).run(nanos);
+        return through(count).measure(nanos);
+    }
+
+    private Load through(int terms) {
+        return nanos -> {
+            long last = changes.getAsLong() + terms;
+            long start = System.nanoTime();
+            Duration limit = term.multipliedBy((long) OVERRUN_MAX * terms);
+            Window window =
+                    loop.runUntil(() -> changes.getAsLong() >= last || System.nanoTime() - start > limit.toNanos());
+            if (changes.getAsLong() < last) {
+                throw new LoadFailedException(
+                        "expected " + terms + " changes of the leader within " + limit.toMillis() + " ms");
+            }
+            return window;
+        };
+    }
+}

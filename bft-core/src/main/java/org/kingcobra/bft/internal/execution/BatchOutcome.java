@@ -1,0 +1,79 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.receipt.BatchEntry;
+import org.kingcobra.bft.internal.receipt.MerkleTree;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * The outcome of one batch.
+ *
+ * @param chainHead the digest over all batches so far and their replies
+ * @param leaves one for each executed envelope, then one for each event and each recalled envelope
+ * @param work the work for each executed envelope
+ * @param steps the metered work of all envelopes, and of all that has fallen due
+ * @param checksums for each name of a request, in the order of execution: a checksum of its answers, events and writes. It is
+ *     empty if the batch cannot depend on the code of a service
+ * @param failures the exceptions of services in this batch and in the reads before it, for the log
+ */
+public record BatchOutcome(
+        long sequence,
+        Digest chainHead,
+        List<Answer> leaves,
+        MerkleTree tree,
+        List<EnvelopeWork> work,
+        long steps,
+        Map<String, Long> checksums,
+        List<ServiceFailure> failures) {
+    /** An outcome without pending envelopes or failures. */
+    public BatchOutcome(long sequence, Digest chainHead, List<Answer> leaves, MerkleTree tree) {
+        this(sequence, chainHead, leaves, tree, List.of(), 0, ImmutableMap.of(), List.of());
+    }
+
+    /**
+     * The envelopes that stay pending although they were ordered: the batch had no capacity for all of their work or
+     * answers, or another change of the membership was pending.
+     */
+    public List<Digest> waitingOn() {
+        return work.stream()
+                .filter(done -> !done.isFinished())
+                .map(EnvelopeWork::envelope)
+                .toList();
+    }
+
+    /** The tree over the {@link BatchEntry entries} of a batch's answers. */
+    public static MerkleTree tree(Digest group, long sequence, List<Answer> answers) {
+        return new MerkleTree(Lists.transform(
+                answers,
+                answer -> new BatchEntry(
+                                group.bytes(), sequence, answer.request(), answer.agreedTimeMicros(), answer.leaf())
+                        .encode()));
+    }
+
+    /**
+     * One leaf and its recipient.
+     *
+     * @param client the instance that asked, or empty for an event
+     * @param topic the event's topic, or empty for a reply
+     * @param request as {@link BatchEntry#request()}
+     * @param agreedTimeMicros as {@link BatchEntry#agreedTimeMicros()}
+     */
+    public record Answer(
+            Optional<ClientInstance> client,
+            Optional<String> topic,
+            ByteString leaf,
+            ByteString request,
+            long agreedTimeMicros) {
+        /** An event, or an answer with remembered results. */
+        public Answer(Optional<ClientInstance> client, Optional<String> topic, ByteString leaf) {
+            this(client, topic, leaf, ByteString.EMPTY, 0);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package org.kingcobra.cli.group;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RetentionLimitParserTest {
+    @ParameterizedTest
+    @CsvSource({"90d, 7776000, 80Gi, 85899345920", "12h, 43200, 500MB, 500000000", "5m, 300, 64KiB, 65536"})
+    void unitsHaveTheirStandardMeaning(String age, long seconds, String size, long bytes) {
+        assertEquals(seconds, RetentionLimitParser.age(age).toSeconds());
+        assertEquals(bytes, RetentionLimitParser.bytes(size));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"90, 80", "6M, 5m", "-1d, -1G"})
+    void anAmbiguousLimitIsRefused(String age, String size) {
+        assertThrows(IllegalArgumentException.class, () -> RetentionLimitParser.age(age));
+        assertThrows(IllegalArgumentException.class, () -> RetentionLimitParser.bytes(size));
+    }
+}

@@ -1,0 +1,115 @@
+package org.kingcobra.sim.internal.core;
+
+import static org.kingcobra.sim.check.InvariantId.EXACTLY_ONCE;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.internal.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.Charter;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.random.RandomStream;
+
+/** Checks what copies of the state must show: an old folder, a forked one, and the backup of a recovered group. */
+final class StateCopyChecks {
+    private static final int STARTS_KEPT = 32;
+
+    private final CoreGroup group;
+    private final BiConsumer<InvariantId, String> violate;
+    /** The batch of each start, by replica id. */
+    private final Map<Integer, List<Long>> starts = new TreeMap<>();
+
+    private Optional<BatchExecutor> old = Optional.empty();
+    private Optional<BatchExecutor> forked = Optional.empty();
+    private int forker;
+
+    /** @param violate takes an invariant and the description of its violation */
+    StateCopyChecks(CoreGroup group, BiConsumer<InvariantId, String> violate) {
+        this.group = group;
+        this.violate = violate;
+    }
+
+    void started(int replicaId, long sequence) {
+        starts.computeIfAbsent(replicaId, unused -> new ArrayList<>()).add(sequence);
+    }
+
+    /** Keeps the present state twice. In one copy a replica then starts, as it does from a restored folder. */
+    void take(BatchExecutor executor, RandomStream random) throws MalformedStateException {
+        StateImage state = executor.snapshot();
+        BatchExecutor branch = group.restored(group.genesis, state);
+        forker = random.pick(executor.configuration().voters());
+        Identity replica = group.identity(executor.configuration().key(forker).orElseThrow());
+        long number = executor.firstFreeOperation(replica.id());
+        RequestedOperation start = new RequestedOperation(CoreCommands.TAG, CoreCommands.started(random.nextLong()));
+        ByteString envelope = new EnvelopeSigner(group.genesis.groupId(), replica).sign(number, number, List.of(start));
+        branch.apply(new DecidedBatch(branch.sequence() + 1, List.of(envelope)));
+        old = Optional.of(group.restored(group.genesis, state));
+        forked = Optional.of(branch).filter(unused -> number <= Limits.operationMax(branch.sequence()));
+    }
+
+    /** An old copy is no fork. A forked one is, until later starts of its replica have displaced the proof. */
+    void check(BatchExecutor executor) {
+        old.ifPresent(copy -> expectFork(executor, copy, OptionalLong.empty()));
+        List<Long> own = starts.getOrDefault(forker, List.of());
+        forked.filter(copy -> own.size() < STARTS_KEPT || own.get(own.size() - STARTS_KEPT) < copy.sequence())
+                .ifPresent(copy -> expectFork(executor, copy, OptionalLong.of(copy.sequence())));
+    }
+
+    private void expectFork(BatchExecutor executor, BatchExecutor copy, OptionalLong expected) {
+        for (OptionalLong found : List.of(executor.fork(copy), copy.fork(executor))) {
+            if (!found.equals(expected)) {
+                violate.accept(
+                        CoreModel.INVARIANT,
+                        "the fork from a copy of batch " + copy.sequence() + " is " + found + " instead of "
+                                + expected);
+            }
+        }
+    }
+
+    /** A recovered group keeps the time, the versions and the client policy, and executes no old number again. */
+    void checkRecovery(BatchExecutor executor, List<Envelope> ordered) throws MalformedStateException {
+        Authority kept = executor.configurations().newest().authority().orElseThrow();
+        List<String> operator = kept.parties().values().stream().limit(1).toList();
+        Genesis genesis = new Genesis(
+                        executor.chainHead().bytes(), List.of(group.newKey()), kept.keys(), kept.threshold())
+                .withCharter(new Charter(kept.parties(), operator, new TreeMap<>(), Optional.empty()));
+        BatchExecutor next =
+                group.restored(genesis, executor.handOver(genesis, group.rules, executor.sequence() + 1, 0));
+        Configuration last = executor.configurations().newest();
+        boolean keepsPolicy = group.clients.stream()
+                .map(Identity::id)
+                .filter(key -> last.replicaIdOf(key) < 0 && !last.isAuthorityKey(key))
+                .allMatch(key -> next.permits(key) == executor.permits(key));
+        if (!keepsPolicy
+                || next.agreedTimeMicros() != executor.agreedTimeMicros()
+                || !versionsOf(next).equals(versionsOf(executor))) {
+            violate.accept(CoreModel.INVARIANT, "a recovered group has another client policy, time or version");
+        } else if (!ordered.stream()
+                .allMatch(each -> each.end() - 1 > Limits.operationMax(executor.sequence()) || next.isSpent(each))) {
+            violate.accept(EXACTLY_ONCE, "a recovered group can execute an operation of the old one again");
+        }
+    }
+
+    private static List<Integer> versionsOf(BatchExecutor executor) {
+        return executor.services().stream().map(ServiceStatus::activeVersion).toList();
+    }
+}

@@ -1,0 +1,222 @@
+package org.kingcobra.sim.internal.group;
+
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.SimEvent.Crashed;
+import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.SimEvent.Healed;
+import org.kingcobra.sim.check.SimEvent.Reported;
+import org.kingcobra.sim.check.SimEvent.Restarted;
+import org.kingcobra.sim.check.SimEvent.Restored;
+import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.check.SimEvent.StateHashed;
+import org.kingcobra.sim.check.SimEvent.UsageSampled;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.report.Mark;
+
+/** Notes which paths of the protocol a run has taken. */
+final class CoverageMarkObserver implements Observer {
+    /** A crash within this time of a leader change or checkpoint counts as a crash during it. */
+    private static final long NEAR_MICROS = 20_000;
+
+    private static final Map<Class<? extends Message>, Mark> MARKS = Map.of(
+            Message.Checkpoint.class, Mark.CHECKPOINT_SIGNED,
+            Message.Forward.class, Mark.ENVELOPE_FORWARDED,
+            Message.FoundBatch.class, Mark.BATCH_FETCHED,
+            Message.Decided.class, Mark.DECISION_FETCHED);
+
+    private final SimGroup group;
+    private final long logLength;
+    /** The replicas that have sent nothing since they started. */
+    private final BitSet silent = new BitSet();
+    /** The replicas that have stalled because their disks accept no writes. */
+    private final TreeSet<Integer> stuck = new TreeSet<>();
+
+    private boolean healed;
+    private long highestSynced;
+    private long markedSequence;
+    private long stoppedAtMicros = Long.MIN_VALUE / 2;
+    private long checkpointAtMicros = Long.MIN_VALUE / 2;
+
+    CoverageMarkObserver(SimGroup group) {
+        this.group = group;
+        this.logLength =
+                2L * group.settings().checkpointInterval() + group.settings().window();
+    }
+
+    @Override
+    public void on(SimEvent event) {
+        if (event instanceof Started started) {
+            silent.set(started.replicaId());
+        } else if (event instanceof Sent sent) {
+            onSent(sent);
+        } else if (event instanceof Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof StateHashed hashed) {
+            checkpointAtMicros = hashed.atMicros();
+        } else if (event instanceof Restored restored) {
+            onRestored(restored);
+        } else if (event instanceof Reported reported) {
+            onReported(reported);
+        } else if (event instanceof UsageSampled sampled) {
+            onUsageSampled(sampled);
+        } else if (event instanceof Crashed crashed) {
+            onCrashed(crashed);
+        } else if (event instanceof Restarted restarted) {
+            onRestarted(restarted);
+        } else if (event instanceof Healed) {
+            onHealed();
+        }
+    }
+
+    private void onSent(Sent event) {
+        int from = event.from();
+        boolean isFirst = silent.get(from);
+        if (event.message() instanceof SimMessage.Ordering probing
+                && (probing.message() instanceof Message.Probe || probing.message() instanceof Message.Echo)) {
+            return; // These do not wait for the disk, so they overtake the first STOP.
+        }
+        silent.clear(from);
+        if (event.message() instanceof SimMessage.Ordering ordering && !group.isFaulty(from)) {
+            said(event.atMicros(), ordering.message());
+            if (isFirst && ordering.message() instanceof Message.Stop stop) {
+                stopped(stop.vote());
+            }
+        }
+    }
+
+    /** Handles a STOP that is a replica's first message, so that no timeout and no peer has caused it. */
+    private void stopped(Vote first) {
+        Slot slot = first.slot();
+        int left = group.identities().membership().numbered(slot.membership()).leader(slot.regency() - 1);
+        if (left == first.replica()) {
+            group.reach(Mark.STEPPED_DOWN);
+        }
+    }
+
+    private void said(long atMicros, Message message) {
+        if (message instanceof Message.Stop || message instanceof Message.StopData) {
+            stoppedAtMicros = atMicros;
+        } else if (message instanceof Message.Sync sync && sync.slot().regency() > highestSynced) {
+            synced(sync.slot().regency());
+        }
+        Optional.ofNullable(MARKS.get(message.getClass())).ifPresent(group::reach);
+    }
+
+    private void synced(long regency) {
+        group.reach(Mark.LEADER_CHANGED);
+        if (regency > highestSynced + 1) {
+            group.reach(Mark.LEADER_CHANGED_TWICE);
+        }
+        highestSynced = regency;
+    }
+
+    private void onExecuted(Executed event) {
+        int replicaId = event.replicaId();
+        group.reach(Mark.DECIDED);
+        if (!group.isFaulty(replicaId)) {
+            group.replica(replicaId).order().ifPresent(this::markTerms);
+        }
+        if (group.replica(replicaId)
+                .executor()
+                .filter(executor -> executor.agreedTimeMicros() > 0)
+                .isPresent()) {
+            group.reach(Mark.TIME_AGREED);
+        }
+        if (event.sequence() > markedSequence) {
+            markedSequence = event.sequence();
+            group.replica(replicaId).executor().map(BatchExecutor::faultRecord).ifPresent(this::mark);
+        }
+    }
+
+    private void markTerms(OrderingReplica order) {
+        if (order.replacedLeaders() > 0) {
+            group.reach(Mark.LEADER_REPLACED);
+        }
+        if (order.completedTerms() > 0) {
+            group.reach(Mark.TERM_COMPLETED);
+        }
+    }
+
+    private void mark(FaultRecord record) {
+        if (!record.convictions().isEmpty()) {
+            group.reach(Mark.REPLICA_CONVICTED);
+        }
+        if (record.replicas().stream().anyMatch(FaultRecord.Entry::isSkipped)) {
+            group.reach(Mark.LEADER_SKIPPED);
+        }
+        if (record.convictions().stream()
+                .anyMatch(conviction -> conviction.replacedBy().isPresent())) {
+            group.reach(Mark.STANDBY_TOOK_OVER);
+        }
+    }
+
+    private void onRestored(Restored event) {
+        if (!group.isByzantine(event.replicaId())) {
+            group.reach(Mark.STATE_TRANSFERRED);
+        }
+    }
+
+    private void onReported(Reported event) {
+        if (!group.isByzantine(event.replicaId())) {
+            group.reach(
+                    event.evidence() instanceof Evidence.Equivocation
+                            ? Mark.EVIDENCE_OF_EQUIVOCATION
+                            : Mark.EVIDENCE_OF_FORGERY);
+        }
+    }
+
+    private void onUsageSampled(UsageSampled event) {
+        int replicaId = event.replicaId();
+        if (group.replica(replicaId)
+                .order()
+                .filter(order -> order.logEnd() > order.stableSequence() + logLength)
+                .isPresent()) {
+            group.reach(Mark.CHECKPOINT_DEFERRED);
+        }
+        if (!group.replica(replicaId).hears()) {
+            stuck.add(replicaId);
+        } else if (stuck.remove(replicaId) && !group.isByzantine(replicaId)) {
+            group.reach(Mark.RESUMED_AFTER_DISK_ERROR);
+        }
+    }
+
+    private void onCrashed(Crashed event) {
+        stuck.remove(event.replicaId());
+        if (event.atMicros() - stoppedAtMicros < NEAR_MICROS) {
+            group.reach(Mark.CRASHED_IN_LEADER_CHANGE);
+        }
+        if (event.atMicros() - checkpointAtMicros < NEAR_MICROS) {
+            group.reach(Mark.CRASHED_NEAR_CHECKPOINT);
+        }
+        for (int other = 0; other < group.replicaCount(); other++) {
+            if (!group.replica(other).isCrashed()) {
+                return;
+            }
+        }
+        group.reach(Mark.ALL_REPLICAS_CRASHED);
+    }
+
+    private void onRestarted(Restarted event) {
+        if (!healed && !group.isByzantine(event.replicaId())) {
+            group.reach(event.disk().forgetsVotes() ? Mark.RESTARTED_WITHOUT_DISK : Mark.RESTARTED_FROM_DISK);
+        }
+    }
+
+    /** Healing restarts every crashed replica, so those restarts earn no mark. */
+    private void onHealed() {
+        healed = true;
+    }
+}

@@ -1,0 +1,84 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.protobuf.ByteString;
+import java.util.Map;
+import java.util.Optional;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.Namespace;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.GroupSetting;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceMap;
+
+/** A service with personal data, a setting and a governed payment. It has no model: the milestones that use it know each answer. */
+@Namespace(PersonalDataService.NAME)
+final class PersonalDataService {
+    static final String NAME = "personnel";
+    static final String PEOPLE = "people";
+    static final String BONUS = "personnel.bonus";
+
+    /** Indexing this name takes all the work that a background job gets in one clock reading. */
+    static final String COSTLY_NAME = "costly";
+
+    /** It answers the name, so the name also lies in a remembered result. */
+    record Enrol(String id, String name) implements Command<String> {}
+
+    record Strike(String id) implements Command<Optional<String>> {}
+
+    record ListPeople(String idPrefix) implements Query<People> {}
+
+    record People(Map<String, String> names) {}
+
+    /** Pays the bonus of the setting, and answers the number of payments so far. */
+    record PayBonus() implements Command<Long> {}
+
+    record ShowKey(ClientId key) implements Command<KeyStanding> {}
+
+    record KeyStanding(Optional<String> owner, boolean isRevoked) {}
+
+    record ShowBonuses() implements Query<Bonuses> {}
+
+    record Bonuses(long payments, int amount) {}
+
+    PersonalDataService(Definition service) {
+        GroupSetting<Integer> bonus = service.groupSetting(BONUS, "1", Integer::valueOf);
+        ServiceCell<Long> payments = service.cell("payments", Long.class, 0L);
+        ServiceMap<String, String> people = service.map(PEOPLE, String.class, String.class);
+        people.index("name", String.class, name -> {
+            service.spend(name.equals(COSTLY_NAME) ? 1 << 19 : 0);
+            return name;
+        });
+
+        service.command(Enrol.class, (enrol, call) -> people.update(enrol.id(), "", old -> enrol.name()));
+        service.command(Strike.class, (strike, call) -> people.remove(strike.id()));
+        service.query(
+                ListPeople.class,
+                list -> new People(people.entries()
+                        .filter(entry -> entry.getKey().startsWith(list.idPrefix()))
+                        .collect(ImmutableMap.toImmutableMap(Map.Entry::getKey, Map.Entry::getValue))));
+        service.command(
+                ShowKey.class,
+                (show, call) -> new KeyStanding(
+                        call.context().ownerOf(show.key()), call.context().isRevoked(show.key())));
+        service.governed().command(PayBonus.class, (pay, call) -> payments.update(count -> count + 1));
+        service.query(ShowBonuses.class, show -> new Bonuses(payments.get(), bonus.get()));
+    }
+
+    /** Whether the payload is a request to this service, with or without a request id. */
+    static boolean handles(ByteString payload) {
+        RecordCodec<ExecuteOnce> underId = RecordCodec.of(ExecuteOnce.class);
+        return NamedRequest.decode(payload)
+                .filter(request -> request.name().equals(underId.name())
+                        ? underId.tryDecode(request.body())
+                                .filter(once -> handles(once.payload()))
+                                .isPresent()
+                        : request.name().startsWith(NAME + "."))
+                .isPresent();
+    }
+}

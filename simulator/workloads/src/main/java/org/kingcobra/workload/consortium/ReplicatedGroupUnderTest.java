@@ -1,0 +1,36 @@
+package org.kingcobra.workload.consortium;
+
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.model.Identity;
+
+/** The replicas of a consortium as a venue. A recovery replaces the group. */
+record ReplicatedGroupUnderTest(Supplier<GroupDriver> group, PartyTraffic business) implements GroupUnderTest {
+    @Override
+    public BatchExecutor state() {
+        return group.get().oracle.reference();
+    }
+
+    @Override
+    public SortedMap<String, Identity> partyKeys() {
+        return business.partyKeys;
+    }
+
+    @Override
+    public Identity newKey() {
+        return group.get().keys.identity("trader");
+    }
+
+    @Override
+    public Reply call(Identity key, RequestedOperation operation) {
+        return group.get().call(key, operation);
+    }
+
+    @Override
+    public void advance(long micros) {
+        group.get().advanceClocks(micros);
+    }
+}

@@ -1,0 +1,177 @@
+package org.kingcobra.workload.consortium;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands.AcceptGoods;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Contest;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.ListCases;
+import org.kingcobra.court.CourtCommands.RevealVote;
+import org.kingcobra.court.CourtCommands.SealVote;
+import org.kingcobra.court.Panel;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands.Buy;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.Deliver;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
+import org.kingcobra.request.OrderTerms;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.sim.random.RandomStream;
+
+/** Random steps of trades. Sellers often bring their money or their limit to the very edge of what a warranty needs. */
+record TradeGenerator(CommerceClients merchants, List<Identity> traders, RandomStream random) {
+    private ModelSales market() {
+        return merchants.oracle().market;
+    }
+
+    private ModelBalances balances() {
+        return merchants.oracle().balances;
+    }
+
+    void step() {
+        Identity trader = random.pick(traders);
+        switch (random.below(32)) {
+            case 0, 1, 2 -> offer(trader);
+            case 3 -> merchants.send(trader, new WithdrawOffer(anyType()));
+            case 4 ->
+                merchants.send(
+                        trader, new Join("member", maybe(balances().bonds.of(trader.id()) + random.below(40) - 1)));
+            case 5, 6 -> advance();
+            case 7, 8, 9, 10, 11, 12, 13, 14 -> buy(trader);
+            case 15, 16, 17 ->
+                anyOf(merchants.testedGroup().read(new ListCases(Optional.empty(), 0)))
+                        .ifPresent(this::onCase);
+            default -> anySale().ifPresentOrElse(this::onSale, () -> buy(trader));
+        }
+    }
+
+    private <T> Optional<T> maybe(T value) {
+        return Optional.of(value).filter(any -> random.below(2) == 0);
+    }
+
+    private <T> Optional<T> anyOf(Collection<T> all) {
+        return all.isEmpty() ? Optional.empty() : Optional.of(random.pick(List.copyOf(all)));
+    }
+
+    private Optional<ModelSales.Sale> anySale() {
+        return anyOf(market().sales.values());
+    }
+
+    private TypeId anyType() {
+        return new TypeId(random.pick(List.of(1, 1, 1, 1, 2, 3)));
+    }
+
+    private Optional<Integer> anyPercent() {
+        return maybe(random.pick(List.of(0, 0, 33, 199, 201, 1_000)));
+    }
+
+    /** The key whose turn it is, and sometimes another. */
+    private Identity mostly(ClientId key) {
+        return random.below(10) == 0 ? random.pick(traders) : traderOf(key);
+    }
+
+    private Identity traderOf(ClientId key) {
+        return traders.stream()
+                .filter(each -> each.id().equals(key))
+                .findFirst()
+                .orElse(traders.get(0));
+    }
+
+    void offer(Identity seller) {
+        offer(seller, anyType(), maybe((long) random.below(150)));
+    }
+
+    private void offer(Identity seller, TypeId type, Optional<Long> lossMax) {
+        long price = traders.indexOf(seller) + (long) traders.size() * random.below(4);
+        merchants.send(
+                seller,
+                new RegisterOffer(
+                        type, "goods", price, ModelSales.HOUR_MICROS, Optional.empty(), anyPercent(), lossMax));
+    }
+
+    private void buy(Identity buyer) {
+        TypeId type = anyType();
+        Optional<ClientId> seller = maybe(anySale()
+                .flatMap(this::maybe)
+                .map(ModelSales.Sale::seller)
+                .orElse(random.pick(traders).id()));
+        OrderTerms terms = new OrderTerms(
+                Optional.empty(), maybe(ModelSales.termsOf(random.below(8) == 0 ? anyType() : type)), anyPercent());
+        merchants.send(buyer, new Buy(type, 10L + random.below(30), "order", seller, Optional.empty(), maybe(terms)));
+    }
+
+    private void onSale(ModelSales.Sale sale) {
+        RequestId id = sale.id();
+        boolean isRemembered = market().nowMicros.get() < sale.assignment().deadlineMicros() + ModelSales.DAY_MICROS;
+        boolean isSellersTurn =
+                isRemembered && (sale.stage() == ModelSales.SaleStage.ORDERED) == (random.below(12) > 0);
+        int choice = random.below(8);
+        if (isSellersTurn && choice == 0) {
+            merchants.send(mostly(sale.seller()), new DeclineRequest(id, "no"));
+        } else if (isSellersTurn) {
+            approachEdge(sale);
+            merchants.send(mostly(sale.seller()), new Deliver(id, "goods"));
+        } else if (choice == 0) {
+            merchants.send(mostly(id.buyer()), new AcceptGoods(id));
+        } else if (choice < 4) {
+            merchants.send(mostly(id.buyer()), new Dispute(id));
+        }
+    }
+
+    private void approachEdge(ModelSales.Sale sale) {
+        Identity seller = traderOf(sale.seller());
+        ClientId buyer = sale.id().buyer();
+        int choice = random.below(6);
+        if (choice == 0) {
+            merchants.send(seller, new Money.Pay(buyer, market().moneyMargin(sale.quote(), buyer) + random.below(2)));
+        } else if (choice == 1) {
+            offer(
+                    seller,
+                    sale.quote().shelf().type(),
+                    Optional.of(Math.max(0, market().lossNeeded(sale.quote(), buyer) - random.below(2))));
+        }
+    }
+
+    private void onCase(CourtCase open) {
+        if (!Instant.EPOCH.plus(market().nowMicros.get(), ChronoUnit.MICROS).isBefore(open.endsBy())) {
+            return; // Its last timer waits in a backlog, and the court takes no further step.
+        }
+        if (open.phase() == CourtCase.Phase.ANSWER) {
+            merchants.send(
+                    traderOf(open.matter().accused()),
+                    random.below(3) == 0
+                            ? new Concede(open.number())
+                            : new Contest(open.number(), Digest.ZERO, /* appealIfAbsent= */ false));
+        } else if (open.phase() == CourtCase.Phase.SEAL) {
+            Panel.Vote vote = random.pick(Panel.Vote.class);
+            merchants.send(
+                    Commerce.ARBITER,
+                    new SealVote(open.number(), 0, Panel.seal(Commerce.ARBITER.id(), vote, Digest.ZERO)));
+            merchants.send(Commerce.ARBITER, new RevealVote(open.number(), vote, Digest.ZERO));
+        }
+    }
+
+    /** Time often stops at a deadline or just before it. A long outage ends a case before its escrows. */
+    private void advance() {
+        long nowMicros = market().nowMicros.get();
+        // The model does not know that one advance of time refunds only so many escrows.
+        boolean mayJump = merchants.testedGroup().bytesOf("escrows") <= Commerce.FEW_ESCROWS * 256L;
+        long untilMicros = anySale()
+                .filter(sale -> mayJump && random.below(3) == 0)
+                .map(sale -> Math.min(sale.dueMicros(), sale.escrowEndMicros()) - random.below(2))
+                .orElse(nowMicros + TimeUnit.MINUTES.toMicros(random.below(20)));
+        merchants.testedGroup().advance(Math.max(1, untilMicros - nowMicros));
+    }
+}
