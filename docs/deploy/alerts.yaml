@@ -81,7 +81,7 @@ groups:
         annotations:
           summary: "The service {{ $labels.service }} throws in {{ $labels.request }}. A replica's log has the stack trace. Fix the handler."
       - alert: KingCobraProofAgainstReplica
-        expr: count by (job, peer) (kingcobra_misbehaviour_total{kind="proof"} > 0)
+        expr: count by (job, peer) (kingcobra_misbehavior_total{kind="proof"} > 0)
         labels: {severity: critical, evidence: proof}
         annotations:
           summary: "{{ $value }} scraped replicas report proof against replica {{ $labels.peer }}. Run kingcobra convictions."
@@ -114,7 +114,7 @@ groups:
         annotations:
           summary: "Automatic replacement by standbys is paused. Find the cause of the convictions, then run kingcobra govern resume."
       - alert: KingCobraSuspiciousPeer
-        expr: sum by (job, peer) (increase(kingcobra_misbehaviour_total{kind!="proof"}[15m])) > 0
+        expr: sum by (job, peer) (increase(kingcobra_misbehavior_total{kind!="proof"}[15m])) > 0
         labels: {severity: warning, evidence: testimony}
         annotations:
           summary: "Testimony: a scraped replica suspects replica {{ $labels.peer }}, without proof. Its log reports the reason."

@@ -1,6 +1,6 @@
 import org.kingcobra.bft.*;
 import org.kingcobra.bft.verify.OfflineVerifier;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.live.FaultyReplicas;
 
 /** One replica of four signs false replies. The client gets the right ones, and proof. Needs simulator. */
@@ -9,7 +9,7 @@ public class FaultyReplica {
         Mount echo = new Mount(1, "echo", space -> (command, context) -> Reply.done(command.payload()));
         try (FaultyReplicas replicas = FaultyReplicas.start(4, GroupOptions.DEFAULT, echo)) {
             Client client = replicas.group().client(Identities.generate());
-            replicas.begin(2, Behaviour.FALSE_REPLIES);
+            replicas.begin(2, Behavior.FALSE_REPLIES);
             System.out.println(client.execute("hello").text()); // prints: hello
             while (client.faults().stream().noneMatch(ReplicaFault::isProof)) {
                 client.execute("hello again");

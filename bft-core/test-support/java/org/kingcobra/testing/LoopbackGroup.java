@@ -39,7 +39,7 @@ public class LoopbackGroup implements AutoCloseable {
         this.config = config;
     }
 
-    /** Founds a group of four, and writes its file and keys. */
+    /** Bootstraps a group of four, and writes its file and keys. */
     public static LoopbackGroup in(Path folder) {
         return new LoopbackGroup(GroupConfig.create(folder, FreeAddresses.of(4)));
     }

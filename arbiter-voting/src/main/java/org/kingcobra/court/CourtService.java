@@ -149,7 +149,7 @@ public final class CourtService implements StandingRegistry, MarketCourt {
 
     /** A key that governs the group alone needs no proposal for its channels. */
     private boolean actsAsAuthority(ClientId key, Invocation call) {
-        ClientId authority = settings.founding().authority();
+        ClientId authority = settings.initial().authority();
         return key.equals(authority)
                 || (authority.equals(ClientId.AUTHORITY)
                         && call.context()

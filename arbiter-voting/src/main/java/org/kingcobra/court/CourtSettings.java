@@ -21,17 +21,17 @@ final class CourtSettings {
     /** The fee and the time for each step, which hold for the whole of a case. */
     record CaseTerms(long feePerSeat, Duration responseTime) {}
 
-    private final CourtRules founding;
+    private final CourtRules initial;
     private final GroupSetting<Long> bond;
     private final GroupSetting<Long> feePerSeat;
     private final GroupSetting<Duration> responseTime;
 
-    CourtSettings(Definition service, CourtRules founding) {
-        this.founding = founding;
+    CourtSettings(Definition service, CourtRules initial) {
+        this.initial = initial;
         Function<String, Long> amount = ChangeSetting.wholeNumber(0, CourtRules.AMOUNT_MAX);
-        bond = service.groupSetting("bond", Long.toString(founding.bond()), amount);
-        feePerSeat = service.groupSetting("feePerSeat", Long.toString(founding.feePerSeat()), amount);
-        BigDecimal seconds = BigDecimal.valueOf(founding.responseTime().toNanos(), NANO_DIGITS);
+        bond = service.groupSetting("bond", Long.toString(initial.bond()), amount);
+        feePerSeat = service.groupSetting("feePerSeat", Long.toString(initial.feePerSeat()), amount);
+        BigDecimal seconds = BigDecimal.valueOf(initial.responseTime().toNanos(), NANO_DIGITS);
         responseTime = service.groupSetting(
                 "responseSeconds", seconds.stripTrailingZeros().toPlainString(), CourtSettings::parseResponseTime);
     }
@@ -47,13 +47,13 @@ final class CourtSettings {
     }
 
     /** The rules of the mount. */
-    CourtRules founding() {
-        return founding;
+    CourtRules initial() {
+        return initial;
     }
 
     /** The rules with the current values. */
     CourtRules rules() {
-        return founding.withBond(bond()).withFeePerSeat(feePerSeat.get()).withResponseTime(responseTime.get());
+        return initial.withBond(bond()).withFeePerSeat(feePerSeat.get()).withResponseTime(responseTime.get());
     }
 
     long bond() {

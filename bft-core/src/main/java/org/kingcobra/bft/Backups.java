@@ -20,7 +20,7 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * Takes backups of running groups, and founds new groups on backups and on the folders of lost ones
+ * Takes backups of running groups, and bootstraps new groups on backups and on the folders of lost ones
  * (docs/how-to/recover.md).
  */
 public final class Backups {
@@ -174,7 +174,7 @@ public final class Backups {
     }
 
     /**
-     * Founds an embedded group on the state of another one. {@link Replicas#embedded} with the same arguments
+     * Bootstraps an embedded group on the state of another one. {@link Replicas#embedded} with the same arguments
      * then starts it.
      *
      * @param from a backup, one replica's folder, or a group's folder. It is only read, and only what a quorum has signed counts
@@ -188,7 +188,7 @@ public final class Backups {
     }
 
     /**
-     * Founds a group of one owner on an old one's state, and makes all its replicas' keys.
+     * Bootstraps a group of one owner on an old one's state, and makes all its replicas' keys.
      * It keeps the authority, the client policy, and the names and
      * settings of the old {@code group.yaml}. Clients keep their keys, and move by getting the new file.
      *

@@ -22,7 +22,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
 /**
- * Parties that found or recover a group from public keys. Equal cards and terms give equal groups, whoever computes them.
+ * Parties that bootstrap or recover a group from public keys. Equal cards and terms give equal groups, whoever computes
+ * them.
  *
  * @param cards one for each party. They are kept in the order of the names, which is that of the replica ids
  * @param threshold how many parties must approve a change. It is a majority

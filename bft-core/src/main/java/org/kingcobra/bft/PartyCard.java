@@ -18,8 +18,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * The public keys with which a party founds or recovers a group (docs/tutorial/four-parties.md). Both keys have signed the card.
- * That shows that it is unaltered, but not who made it. Anybody can sign a card in any name.
+ * The public keys with which a party bootstraps or recovers a group (docs/tutorial/four-parties.md). Both keys have
+ * signed the card. That shows that it is unaltered, but not who made it. Anybody can sign a card in any name.
  * So each founder checks that the group has its own card, and each approver of a later card names the party that has sent it.
  *
  * @param key the party's key in the authority

@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param keys its client keys, revoked ones included
  * @param storedBytes its entries, timers and request ids in all services
- * @param orderedBytes all ordered envelopes that its keys and replicas have signed, since the founding or the last recovery
+ * @param orderedBytes all ordered envelopes that its keys and replicas have signed, since the bootstrap or the last
+ *     recovery
  * @param disputableBytes the part of those that a rival's leader could have caused: repeats, and envelopes of revoked keys
  */
 public record PartyUsage(

@@ -34,7 +34,7 @@ public interface ReplicaMetrics {
      */
     long level(Level level);
 
-    /** How often a peer has shown this misbehaviour, since the process started. */
+    /** How often a peer has shown this misbehavior, since the process started. */
     long count(int peer, Conduct conduct);
 
     /**
@@ -111,7 +111,7 @@ public interface ReplicaMetrics {
         COMPLETED_TERMS,
         STATE_TRANSFERS,
         DIVERGENCES,
-        /** Files that it found damaged or gone, and replaces. A log that it sets aside counts once. */
+        /** Files that it found damaged or gone, and replaces. A log that it quarantines counts once. */
         DAMAGED_FILES
     }
 
@@ -157,7 +157,7 @@ public interface ReplicaMetrics {
         HISTORY_MISSING_BATCHES
     }
 
-    /** The kinds of misbehaviour that this replica has seen of a peer. Only the first can convince others. */
+    /** The kinds of misbehavior that this replica has seen of a peer. Only the first can convince others. */
     enum Conduct {
         /** The peer signed something that no correct replica signs. */
         PROOF,

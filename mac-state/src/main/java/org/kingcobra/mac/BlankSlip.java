@@ -32,14 +32,13 @@ public final class BlankSlip {
     /**
      * Signs the slip. A slip to the payer itself takes the coins back before the deadline.
      *
-     * @param payer the identity that set the coins aside
+     * @param payer the identity that reserved the coins
      * @throws IllegalStateException if it was signed before
      * @throws IllegalArgumentException if the payer is another identity
      */
     public PaymentSlip payTo(ClientId receiver, Identity payer) {
-        checkArgument(payer.id().equals(coins.get(0).receiver()), "expected the identity that set the coins aside");
-        checkState(
-                signed.compareAndSet(false, true), "this slip is already signed: set other coins aside for a new one");
+        checkArgument(payer.id().equals(coins.get(0).receiver()), "expected the identity that reserved the coins");
+        checkState(signed.compareAndSet(false, true), "this slip is already signed: reserve other coins for a new one");
         List<Spend> spends = coins.stream()
                 .map(coin -> new Spend(coin.coin(), coin.hop(), receiver))
                 .toList();

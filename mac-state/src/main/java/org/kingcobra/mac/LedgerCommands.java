@@ -97,7 +97,7 @@ public final class LedgerCommands {
         }
     }
 
-    /** Puts 1 to 4,096 coins into escrow. If the payee is the payer, they are set aside for a payment slip. */
+    /** Puts 1 to 4,096 coins into escrow. If the payee is the payer, they are reserved for a payment slip. */
     @API(status = API.Status.EXPERIMENTAL)
     public record OpenEscrow(ClientId payee, List<CoinAt> coins, long deadlineMicros) implements Command<EscrowId> {
         /**

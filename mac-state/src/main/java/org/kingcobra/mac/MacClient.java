@@ -254,18 +254,18 @@ public final class MacClient {
      * @throws IllegalStateException if a handle is used up, or another payment uses a coin
      */
     public CompletableFuture<Answer<EscrowId>> hold(List<MacCoin> coins, ClientId payee, long deadlineMicros) {
-        checkArgument(!payee.equals(id()), "the payee is the payer: call setAside to set coins aside for a slip");
+        checkArgument(!payee.equals(id()), "the payee is the payer: call reserve to reserve coins for a slip");
         List<Spend> spends = coins.stream().map(coin -> coin.take(payee)).toList();
         return submit(spends, new OpenEscrow(spends, deadlineMicros));
     }
 
     /**
-     * Sets coins aside for a payment slip, which its receiver can redeem without the payer. It uses up their handles.
+     * Reserves coins for a payment slip, which its receiver can redeem without the payer. It uses up their handles.
      *
      * @param deadlineMicros agreed time at which the coins return unless the slip was redeemed; at most two days ahead
      * @throws IllegalStateException if a handle is used up, or another payment uses a coin
      */
-    public CompletableFuture<Answer<BlankSlip>> setAside(List<MacCoin> coins, long deadlineMicros) {
+    public CompletableFuture<Answer<BlankSlip>> reserve(List<MacCoin> coins, long deadlineMicros) {
         List<Spend> spends = coins.stream().map(coin -> coin.take(id())).toList();
         return submit(spends, new OpenEscrow(spends, deadlineMicros))
                 .thenApply(answer ->

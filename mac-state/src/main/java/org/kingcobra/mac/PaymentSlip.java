@@ -20,7 +20,7 @@ import org.kingcobra.mac.wire.Slip;
  * <p>The receiver collects the coins by calling {@link MacClient#redeem} before the deadline. If the payer has
  * transferred one of them to someone else, the slip proves a {@link DoubleSpend}, for at least two days.
  *
- * <p>As a payer, create slips through {@link MacClient#setAside}. It reserves the coins, so that you cannot
+ * <p>As a payer, create slips through {@link MacClient#reserve}. It reserves the coins, so that you cannot
  * accidentally promise a coin twice.
  */
 public final class PaymentSlip {
@@ -45,7 +45,7 @@ public final class PaymentSlip {
      * Signs a slip without checking for earlier slips on the same coins. Prefer {@link BlankSlip#payTo}, which signs
      * only once.
      *
-     * @param escrow the number of the escrow in which the payer set the coins aside, or 0 if there is none
+     * @param escrow the number of the escrow in which the payer reserved the coins, or 0 if there is none
      * @param spends 1 to 4,096, all to one receiver
      * @throws IllegalArgumentException if the receivers differ, or there are too many coins
      */

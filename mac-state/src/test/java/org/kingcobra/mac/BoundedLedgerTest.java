@@ -172,11 +172,15 @@ class BoundedLedgerTest {
         ledger.run(
                 CAROL.id(),
                 new Money.Release(ledger.run(CAROL.id(), new OpenEscrow(List.of(spend(coin, 1, BOB)), deadline))));
-        EscrowId aside = ledger.run(BOB.id(), new OpenEscrow(List.of(spend(coin, 2, BOB)), deadline));
+        EscrowId reservation = ledger.run(BOB.id(), new OpenEscrow(List.of(spend(coin, 2, BOB)), deadline));
         ledger.run(
                 CAROL.id(),
                 new Redeem(PaymentSlip.sign(
-                        ServiceHarness.groupId(), BOB, aside.operation(), List.of(spend(coin, 2, CAROL)), deadline)));
+                        ServiceHarness.groupId(),
+                        BOB,
+                        reservation.operation(),
+                        List.of(spend(coin, 2, CAROL)),
+                        deadline)));
         ledger.run(CAROL.id(), Retire.of(List.of(spend(coin, 3, CAROL))));
     }
 

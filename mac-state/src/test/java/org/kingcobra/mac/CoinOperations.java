@@ -219,7 +219,7 @@ final class CoinOperations {
         int actor = step.actor() == Step.HOLDER ? entitled : step.actor();
         LedgerStatus refusal = release ? LedgerStatus.NOT_THE_PAYER : LedgerStatus.NOT_THE_PAYEE;
         boolean forSlips = promise.payer() == promise.payee();
-        LedgerStatus allowed = forSlips ? LedgerStatus.SET_ASIDE_FOR_SLIPS : LedgerStatus.DONE;
+        LedgerStatus allowed = forSlips ? LedgerStatus.RESERVED_FOR_SLIPS : LedgerStatus.DONE;
         LedgerStatus expected = actor == entitled ? allowed : refusal;
         answered(
                 expected,

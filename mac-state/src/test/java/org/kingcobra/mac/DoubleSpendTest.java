@@ -193,18 +193,18 @@ class DoubleSpendTest {
         cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, new Redeem(slip));
     }
 
-    /** An honest payer sets the coins aside, which protects them from all her devices. */
+    /** An honest payer reserves the coins, which protects them from all her devices. */
     @Test
-    void coinsSetAsideLeaveByTheSlipAlone() {
+    void reservedCoinsLeaveByTheSlipAlone() {
         MacClient alice = client(ALICE);
-        BlankSlip blank = alice.setAside(alice.coins().join().orThrow(), DEADLINE_MICROS)
+        BlankSlip blank = alice.reserve(alice.coins().join().orThrow(), DEADLINE_MICROS)
                 .join()
                 .value()
                 .orElseThrow();
         EscrowId escrow = EscrowId.of(new org.kingcobra.bft.OperationId(ALICE.id(), 1));
         cast.refused(LedgerStatus.COIN_IN_ESCROW, ALICE, LedgerCommands.transfer(List.of(spend(1, 0, BOB))));
-        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Release(escrow));
-        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Refund(escrow));
+        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Money.Release(escrow));
+        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Money.Refund(escrow));
         PaymentSlip slip = blank.payTo(CAROL.id(), ALICE);
         assertThrows(IllegalStateException.class, () -> blank.payTo(BOB.id(), ALICE));
         PaymentSlip handedOver = Evidence.valid(PaymentSlip.decode(slip.encode()));
@@ -214,9 +214,9 @@ class DoubleSpendTest {
     }
 
     @Test
-    void coinsSetAsideComeBackAtTheDeadlineAndCanBePaidToAnybodyThen() {
+    void reservedCoinsComeBackAtTheDeadlineAndCanBePaidToAnybodyThen() {
         MacClient alice = client(ALICE);
-        PaymentSlip slip = alice.setAside(alice.coins().join().orThrow(), DEADLINE_MICROS)
+        PaymentSlip slip = alice.reserve(alice.coins().join().orThrow(), DEADLINE_MICROS)
                 .join()
                 .value()
                 .orElseThrow()
@@ -229,14 +229,14 @@ class DoubleSpendTest {
     }
 
     @Test
-    void coinsAreSetAsideNoLongerThanTheLedgerCanLookBack() {
+    void coinsAreReservedNoLongerThanTheLedgerCanLookBack() {
         MacClient alice = client(ALICE);
         assertEquals(
                 LedgerStatus.DEADLINE_TOO_FAR,
-                alice.setAside(alice.coins().join().orThrow(), EscrowCommands.SLIP_MICROS_MAX + 1)
+                alice.reserve(alice.coins().join().orThrow(), EscrowCommands.SLIP_MICROS_MAX + 1)
                         .join()
                         .status());
-        assertTrue(alice.setAside(alice.coins().join().orThrow(), EscrowCommands.SLIP_MICROS_MAX)
+        assertTrue(alice.reserve(alice.coins().join().orThrow(), EscrowCommands.SLIP_MICROS_MAX)
                 .join()
                 .isDone());
     }
@@ -244,7 +244,7 @@ class DoubleSpendTest {
     @Test
     void aSlipToOneselfTakesTheCoinsBack() {
         MacClient alice = client(ALICE);
-        BlankSlip blank = alice.setAside(alice.coins().join().orThrow(), DEADLINE_MICROS)
+        BlankSlip blank = alice.reserve(alice.coins().join().orThrow(), DEADLINE_MICROS)
                 .join()
                 .value()
                 .orElseThrow();

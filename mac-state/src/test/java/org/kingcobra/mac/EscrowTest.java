@@ -35,7 +35,7 @@ class EscrowTest {
         assertEquals(new Supply(1_000_000, 120, 110, 10, 0, 0), cast.ledger().supply());
     }
 
-    /** Otherwise an old slip could free the coins that another instance has set aside for a new one. */
+    /** Otherwise an old slip could free the coins that another instance has reserved for a new one. */
     @Test
     void twoInstancesThatUseOneNumberOpenTwoEscrows() {
         cast.done(ALICE, HOLD);

@@ -26,7 +26,7 @@ final class Evidence {
         });
     }
 
-    /** A slip as a cheat signs it: for coins that are not set aside, and as often as she likes. */
+    /** A slip as a cheat signs it: for coins that are not reserved, and as often as she likes. */
     static PaymentSlip slip(Identity payer, long deadlineMicros, Spend... spends) {
         return PaymentSlip.sign(ServiceHarness.groupId(), payer, 0, List.of(spends), deadlineMicros);
     }

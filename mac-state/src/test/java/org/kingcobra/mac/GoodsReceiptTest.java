@@ -151,8 +151,8 @@ class GoodsReceiptTest {
         assertEquals(40, cast.ledger().balance(ALICE.id()));
         GoodsReceipt tea = held(CAROL).get(0);
         EscrowId deposit = new EscrowId(Ledger.TAG, tea.id().bytes());
-        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Refund(deposit));
-        cast.refused(LedgerStatus.SET_ASIDE_FOR_SLIPS, ALICE, new Money.Release(deposit));
+        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Money.Refund(deposit));
+        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Money.Release(deposit));
         committed(handing(tea, ALICE));
         cast.harness.advanceTo(DEADLINE);
         assertEquals(100, cast.ledger().balance(ALICE.id()));

@@ -188,11 +188,11 @@ class HonestOwnersProperties {
                 }
             }
 
-            /** Sets coins aside, and hands a slip for them to a shop, which may bring it at any time, or never. */
+            /** Reserves coins, and hands a slip for them to a shop, which may bring it at any time, or never. */
             void handOver() {
                 try {
                     MacCoin coin = program.coins().join().orThrow().get(0);
-                    program.setAside(List.of(coin), ledger.nowMicros() + SLIP_MICROS)
+                    program.reserve(List.of(coin), ledger.nowMicros() + SLIP_MICROS)
                             .join()
                             .value()
                             .ifPresent(blank -> {

@@ -190,7 +190,7 @@ class JointTransactionTest {
 
     @Test
     void aWithheldTransactionCannotTakeACoinFromUnderALaterSlip() {
-        PaymentSlip slip = alice.setAside(List.of(firstCoin(alice)), DEADLINE)
+        PaymentSlip slip = alice.reserve(List.of(firstCoin(alice)), DEADLINE)
                 .join()
                 .orThrow()
                 .payTo(CAROL.id(), ALICE);

@@ -39,7 +39,7 @@ class MintTest {
     }
 
     @Test
-    void aDenominationThatTheLedgerWasNotFoundedWithIsRefused() {
+    void aDenominationThatTheLedgerWasNotBootstrappedWithIsRefused() {
         cast.refused(LedgerStatus.DENOMINATION_UNKNOWN, MINT, new Mint(7, 1, ALICE.id(), 1));
     }
 

@@ -15,7 +15,7 @@ import org.kingcobra.mac.Money;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
-import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
+import org.kingcobra.mac.exchange.LimitOrder.Validity;
 import org.kingcobra.mac.exchange.Stock;
 import org.kingcobra.mac.exchange.StockExchange;
 
@@ -59,6 +59,6 @@ public final class ExchangeCosts {
 
     private static ByteString order(boolean buys, int quantity) {
         return NamedRequest.payloadOf(
-                new PlaceOrder("KC", buys ? Side.BUY : Side.SELL, 1, quantity, TimeInForce.GOOD_TILL_CANCELLED));
+                new PlaceOrder("KC", buys ? Side.BUY : Side.SELL, 1, quantity, Validity.GOOD_TILL_CANCELLED));
     }
 }

@@ -174,8 +174,8 @@ public final class ReplicaMeters implements MeterBinder {
 
     private void bindPeer(MeterRegistry registry, int peer) {
         for (Conduct conduct : Conduct.values()) {
-            FunctionCounter.builder("kingcobra.misbehaviour", metrics, replica -> replica.count(peer, conduct))
-                    .description("Misbehaviour that this replica has seen of a peer")
+            FunctionCounter.builder("kingcobra.misbehavior", metrics, replica -> replica.count(peer, conduct))
+                    .description("Misbehavior that this replica has seen of a peer")
                     .tags(tags.and("peer", Integer.toString(peer), "kind", word(conduct)))
                     .register(registry);
         }

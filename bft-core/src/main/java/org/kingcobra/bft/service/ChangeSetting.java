@@ -30,13 +30,13 @@ public record ChangeSetting(String name, String value) {
     public static final String QUERY = ".ListSettings";
 
     /** A changeable setting of one service, with the text of its value. */
-    public record InForce(String service, String name, String value) {}
+    public record ActiveSetting(String service, String name, String value) {}
 
     /** The query for the changeable settings of one service. {@link #active} sends it to all services. */
     public record ListSettings() {}
 
     /** The answer to {@link ListSettings}. */
-    public record Settings(List<InForce> settings) {}
+    public record Settings(List<ActiveSetting> settings) {}
 
     /** A parser for a setting that is a decimal number from {@code min} to {@code max}. Its refusal names that range. */
     public static Function<String, Long> wholeNumber(long min, long max) {
@@ -58,7 +58,7 @@ public record ChangeSetting(String name, String value) {
     }
 
     /** Reads the changeable settings of all services. Every client that the group permits may ask. */
-    public static List<InForce> active(Client client) {
+    public static List<ActiveSetting> active(Client client) {
         return Describe.ask(client).entries().stream()
                 .filter(entry -> entry.name().equals(entry.service() + QUERY)
                         && entry.answerHashes()

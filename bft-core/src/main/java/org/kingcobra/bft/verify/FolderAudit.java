@@ -21,8 +21,8 @@ import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.log.QuarantineFolder;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
-import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.log.VoteReader;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -103,7 +103,7 @@ final class FolderAudit {
     private static boolean isOfAReplica(Path folder) {
         return Files.isDirectory(folder)
                 && Files.isReadable(folder)
-                && (Files.isDirectory(folder.resolve(SetAsideFolder.NAME)) || VoteReader.hasVotes(storage(folder)));
+                && (Files.isDirectory(folder.resolve(QuarantineFolder.NAME)) || VoteReader.hasVotes(storage(folder)));
     }
 
     private static ReadOnlyStorage storage(Path folder) {
@@ -186,11 +186,11 @@ final class FolderAudit {
             Source source = sources.get(index);
             try {
                 read(index, source.path, pass);
-                for (Path aside : SetAsideFolder.in(source.path)) {
-                    read(index, aside, pass);
+                for (Path quarantined : QuarantineFolder.in(source.path)) {
+                    read(index, quarantined, pass);
                 }
             } catch (IOException e) {
-                source.note("its folder " + SetAsideFolder.NAME + " cannot be listed: " + e);
+                source.note("its folder " + QuarantineFolder.NAME + " cannot be listed: " + e);
             }
         }
     }
@@ -215,7 +215,7 @@ final class FolderAudit {
     private Optional<VoteComparison> comparison(ByteString owner) {
         return LogOwner.decode(owner)
                 .filter(known -> known.group().equals(chain.groupId())
-                        && !known.historyId().equals(Membership.FOUNDING))
+                        && !known.historyId().equals(Membership.BOOTSTRAP))
                 .map(known -> histories.computeIfAbsent(
                         known.historyId(),
                         historyId -> new VoteComparison(

@@ -21,7 +21,7 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -216,7 +216,8 @@ class ClientDriftTest {
                 })
                 .withVersions(2, 2);
         String message = assertThrows(
-                        UnfitServicesException.class, () -> harness.restoredCopy(unmarked, IdempotencyService.mount()))
+                        IncompatibleServicesException.class,
+                        () -> harness.restoredCopy(unmarked, IdempotencyService.mount()))
                 .toString();
         assertTrue(message.contains("has other records in Pay, event Paid"), message);
     }

@@ -18,7 +18,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class GroupSettingTest {
-    private static final Map<String, String> FOUNDING = Map.of("shop.max", "5", "shop.fee", "2");
+    private static final Map<String, String> INITIAL = Map.of("shop.max", "5", "shop.fee", "2");
 
     record Show() implements Query<Long> {}
 
@@ -39,7 +39,7 @@ class GroupSettingTest {
     }
 
     private static ServiceHarness group() {
-        Mount shop = shop(1, FOUNDING);
+        Mount shop = shop(1, INITIAL);
         ServiceHarness group = ServiceHarness.ofParties(List.of("a", "b", "c"), 2, shop);
         group.switchTo(shop.tag(), 1);
         return group;
@@ -62,9 +62,9 @@ class GroupSettingTest {
         assertEquals(9, restored.call(new Show()));
         assertEquals(
                 List.of(
-                        new ChangeSetting.InForce("idempotency", "requestIdBytes", "0"),
-                        new ChangeSetting.InForce("idempotency", "requestIdSeconds", "86400"),
-                        new ChangeSetting.InForce("shop", "shop.max", "9")),
+                        new ChangeSetting.ActiveSetting("idempotency", "requestIdBytes", "0"),
+                        new ChangeSetting.ActiveSetting("idempotency", "requestIdSeconds", "86400"),
+                        new ChangeSetting.ActiveSetting("shop", "shop.max", "9")),
                 ChangeSetting.active(restored));
     }
 
@@ -86,7 +86,7 @@ class GroupSettingTest {
     @Test
     void aFixedSettingBecomesChangeableOnlyAtTheSwitch() {
         ServiceHarness old = group();
-        Mount release = shop(2, FOUNDING);
+        Mount release = shop(2, INITIAL);
         ServiceHarness next = old.restoredCopy(release);
         for (String name : List.of("shop.max", "shop.fee", "shop.later")) {
             for (String party : List.of("a", "b")) {
@@ -104,12 +104,12 @@ class GroupSettingTest {
     @Test
     void aWrongOrUnreadSettingAndAMissingServiceAreNamed() {
         assertRefused("shop.max cannot be 'x'", () -> shop(1, Map.of("shop.max", "x")));
-        assertRefused("setting shop.fee, shop.max:", () -> Services.check(List.of(shop(1, Map.of())), FOUNDING));
+        assertRefused("setting shop.fee, shop.max:", () -> Services.check(List.of(shop(1, Map.of())), INITIAL));
         Mount till = Services.mount("till", service -> {
             service.requires(Show.class);
             return service;
         });
-        Services.check(List.of(till, shop(1, FOUNDING)), FOUNDING);
+        Services.check(List.of(till, shop(1, INITIAL)), INITIAL);
         assertRefused("till requires Show", () -> ServiceHarness.with(till));
     }
 

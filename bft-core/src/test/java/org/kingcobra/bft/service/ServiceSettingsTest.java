@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -40,9 +40,9 @@ class ServiceSettingsTest {
         return harness;
     }
 
-    private static void assertUnfit(String reason, Executable start) {
-        String message =
-                String.valueOf(assertThrows(UnfitServicesException.class, start).getMessage());
+    private static void assertIncompatible(String reason, Executable start) {
+        String message = String.valueOf(
+                assertThrows(IncompatibleServicesException.class, start).getMessage());
         assertTrue(message.contains(reason), message);
     }
 
@@ -83,7 +83,7 @@ class ServiceSettingsTest {
     void aReplicaWithAnotherValueDoesNotStartAndNamesIt(String name, BiConsumer<Definition, Integer> declare) {
         ServiceHarness group = running(mount(declare, 1), 1);
         group.restoredCopy(mount(declare, 1));
-        assertUnfit("differs in the " + name + " (", () -> group.restoredCopy(mount(declare, 2)));
+        assertIncompatible("differs in the " + name + " (", () -> group.restoredCopy(mount(declare, 2)));
     }
 
     @Test
@@ -126,6 +126,6 @@ class ServiceSettingsTest {
             return service.setting("fee", 7);
         });
         ServiceHarness last = group;
-        assertUnfit("setting fee", () -> last.restoredCopy(changed));
+        assertIncompatible("setting fee", () -> last.restoredCopy(changed));
     }
 }

@@ -22,7 +22,7 @@ import org.kingcobra.docs.QuickstartIT.Guestbook;
 import org.kingcobra.shop.Inventory;
 import org.kingcobra.shop.Inventory.Restock;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.jqwik.CommandSequence;
 import org.kingcobra.sim.jqwik.FaultPlans;
@@ -85,7 +85,7 @@ class SimulationTest {
     void aFaultyReplicaIsNamed() {
         try (FaultyReplicas replicas = FaultyReplicas.start(4, GroupOptions.DEFAULT, Mount.of(Guestbook::new));
                 Client client = replicas.group().client(Identities.generate())) {
-            replicas.begin(2, Behaviour.FALSE_REPLIES);
+            replicas.begin(2, Behavior.FALSE_REPLIES);
             while (client.faults().isEmpty()) {
                 client.execute("hello"); // the answers are right all the same
             }

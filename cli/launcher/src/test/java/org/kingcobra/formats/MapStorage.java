@@ -45,11 +45,11 @@ final class MapStorage implements Storage {
     public void quarantine(String file) {}
 
     @Override
-    public Outcome setAside(String reason, long lastSequence) {
+    public Outcome quarantineFiles(String reason, long lastSequence) {
         files.clear();
         return Outcome.WRITTEN;
     }
 
     @Override
-    public void discardSetAside(long sequence) {}
+    public void discardQuarantined(long sequence) {}
 }

@@ -79,7 +79,7 @@ class ArchitectureTest {
 
     /** The files under the pure log, and the thread that writes them. */
     private static final String REAL_FILES =
-            "FileStorage FileDescriptors ReplicaFolder TileFolder ReadOnlyStorage SetAsideFolder FileReaders";
+            "FileStorage FileDescriptors ReplicaFolder TileFolder ReadOnlyStorage QuarantineFolder FileReaders";
 
     /** The packages that each package of bft-core may use beside {@code model}, {@code text} and {@code util}, by the last part of their names. */
     private static final String CORE_LAYERS = """

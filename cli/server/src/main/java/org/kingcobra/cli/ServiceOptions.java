@@ -104,7 +104,7 @@ public final class ServiceOptions {
     }
 
     /**
-     * All services of a group that is about to be founded or started.
+     * All services of a group that is about to be bootstrapped or started.
      *
      * @throws UsageException if no service reads a setting, or a service needs a missing one or is not deterministic
      */

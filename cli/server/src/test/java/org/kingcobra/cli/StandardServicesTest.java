@@ -10,12 +10,12 @@ import org.kingcobra.bft.internal.backup.GroupRecord;
 
 class StandardServicesTest {
     @Test
-    void addedServicesKeepTheSettingsOfTheFounding() throws UsageException {
+    void addedServicesKeepTheSettingsOfTheBootstrap() throws UsageException {
         Map<String, String> all = new HashMap<>(StandardServices.settings(List.of()));
         all.put("supplyCap", "77");
-        Map<String, String> founded = StandardServices.select("ledger,fusion", all);
+        Map<String, String> bootstrapped = StandardServices.select("ledger,fusion", all);
         assertEquals(
                 GroupRecord.servicesOf(StandardServices.mounts(StandardServices.select("ledger,fusion,court", all))),
-                GroupRecord.servicesOf(StandardServices.mounts(StandardServices.extend(founded, "ledger,court"))));
+                GroupRecord.servicesOf(StandardServices.mounts(StandardServices.extend(bootstrapped, "ledger,court"))));
     }
 }

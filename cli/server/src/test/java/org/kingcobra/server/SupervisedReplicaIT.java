@@ -44,7 +44,7 @@ class SupervisedReplicaIT {
         Path mounted = folder.resolve("group.yaml");
         Path updated = folder.resolve("updated.yaml");
         succeed("init", "--dir=" + folder, "--hosts=" + FreeAddresses.hosts(1), "--standard-services=ledger");
-        String founding = Files.readString(mounted);
+        String initial = Files.readString(mounted);
         Process old = start(mounted);
         awaitLive("ready");
         CommandRun unwritten =
@@ -61,7 +61,7 @@ class SupervisedReplicaIT {
                 "0",
                 "replica-1",
                 FreeAddresses.hosts(1));
-        assertEquals(founding, Files.readString(mounted));
+        assertEquals(initial, Files.readString(mounted));
         try (LoopbackGroup group = new LoopbackGroup(GroupConfig.load(updated))) {
             group.join(
                     1,

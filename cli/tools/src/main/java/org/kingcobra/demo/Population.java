@@ -70,7 +70,8 @@ public final class Population {
     }
 
     /**
-     * The short story: each kind of misbehaviour once, and no honest mistakes. The roll has five arbiters, as that of a new group.
+     * The short story: each kind of misbehavior once, and no honest mistakes. The roll has five arbiters, as that of a
+     * new group.
      *
      * @param measured the sensors; empty for seven simulated ones
      */

@@ -8,7 +8,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
-import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
+import org.kingcobra.mac.exchange.LimitOrder.Validity;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
 
 /** The commands, queries and events of the {@link StockExchange}. Prices are in ticks. */
@@ -22,7 +22,7 @@ public final class ExchangeRequests {
      * Places an order. If it trades, its answer is also published
      * about its symbol. A bid pays out of the client's balance, with change.
      */
-    public record PlaceOrder(String symbol, Side side, long price, long quantity, TimeInForce timeInForce)
+    public record PlaceOrder(String symbol, Side side, long price, long quantity, Validity validity)
             implements Command<Placement> {
         /**
          * Checks the values.

@@ -22,8 +22,8 @@ public record LimitOrder(long id, ClientId owner, String symbol, Side side, long
         }
     }
 
-    /** The treatment of the part of an order that does not trade at once. */
-    public enum TimeInForce {
+    /** The treatment of the part of an order that does not trade at once. FIX calls it the time in force. */
+    public enum Validity {
         GOOD_TILL_CANCELLED,
         IMMEDIATE_OR_CANCEL
     }

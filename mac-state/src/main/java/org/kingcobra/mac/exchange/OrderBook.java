@@ -15,7 +15,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
-import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
+import org.kingcobra.mac.exchange.LimitOrder.Validity;
 
 /**
  * Limit order books with price-time priority, one per symbol. A trade takes the resting order's price. An order that
@@ -99,11 +99,11 @@ public final class OrderBook {
      *
      * @throws IllegalArgumentException if it is in the book already
      */
-    public Placement place(LimitOrder order, TimeInForce timeInForce) {
-        return place(order, timeInForce, new Clearing() {});
+    public Placement place(LimitOrder order, Validity validity) {
+        return place(order, validity, new Clearing() {});
     }
 
-    Placement place(LimitOrder order, TimeInForce timeInForce, Clearing clearing) {
+    Placement place(LimitOrder order, Validity validity, Clearing clearing) {
         checkArgument(remainder(order).isEmpty(), "expected a new order, got order %s again", order.id());
         NavigableMap<Priority, LimitOrder> crossing = upTo(
                 order.symbol(), order.side().opposite(), -Priority.of(order).rank());
@@ -121,7 +121,7 @@ public final class OrderBook {
                 clearing.cancelled(best);
             }
         }
-        boolean rests = left > 0 && crossing.isEmpty() && timeInForce == TimeInForce.GOOD_TILL_CANCELLED;
+        boolean rests = left > 0 && crossing.isEmpty() && validity == Validity.GOOD_TILL_CANCELLED;
         setQuantity(order, rests ? left : 0);
         return new Placement(order, fills, rests);
     }

@@ -13,12 +13,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
-import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
+import org.kingcobra.mac.exchange.LimitOrder.Validity;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
 
 class OrderBookProperties {
     /** Trades one share at a time, and scans all orders in order of arrival for each. */
-    private static Placement bruteForce(List<LimitOrder> book, LimitOrder order, TimeInForce timeInForce) {
+    private static Placement bruteForce(List<LimitOrder> book, LimitOrder order, Validity validity) {
         List<LimitOrder> fills = new ArrayList<>();
         int sign = order.buys() ? 1 : -1;
         long left = order.quantity();
@@ -43,7 +43,7 @@ class OrderBookProperties {
                 left--;
             }
         }
-        boolean rests = left > 0 && timeInForce == TimeInForce.GOOD_TILL_CANCELLED;
+        boolean rests = left > 0 && validity == Validity.GOOD_TILL_CANCELLED;
         if (rests) {
             book.add(order.withQuantity(left));
         }
@@ -71,9 +71,8 @@ class OrderBookProperties {
                     random.nextBoolean() ? Side.BUY : Side.SELL,
                     1L + random.nextInt(4),
                     1L + random.nextInt(5));
-            TimeInForce timeInForce =
-                    random.nextInt(5) == 0 ? TimeInForce.IMMEDIATE_OR_CANCEL : TimeInForce.GOOD_TILL_CANCELLED;
-            assertEquals(bruteForce(model, order, timeInForce), book.place(order, timeInForce));
+            Validity validity = random.nextInt(5) == 0 ? Validity.IMMEDIATE_OR_CANCEL : Validity.GOOD_TILL_CANCELLED;
+            assertEquals(bruteForce(model, order, validity), book.place(order, validity));
             if (!model.isEmpty() && random.nextInt(6) == 0) {
                 LimitOrder gone = model.remove(random.nextInt(model.size()));
                 assertEquals(Optional.of(gone), book.cancel(gone));

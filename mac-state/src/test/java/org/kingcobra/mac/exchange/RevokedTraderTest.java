@@ -16,7 +16,7 @@ import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
-import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
+import org.kingcobra.mac.exchange.LimitOrder.Validity;
 
 class RevokedTraderTest {
     @Test
@@ -45,6 +45,6 @@ class RevokedTraderTest {
     }
 
     private static PlaceOrder order(Side side, long price, long quantity) {
-        return new PlaceOrder("A", side, price, quantity, TimeInForce.GOOD_TILL_CANCELLED);
+        return new PlaceOrder("A", side, price, quantity, Validity.GOOD_TILL_CANCELLED);
     }
 }

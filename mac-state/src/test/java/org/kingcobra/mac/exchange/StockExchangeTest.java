@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.mac.exchange.LimitOrder.TimeInForce.GOOD_TILL_CANCELLED;
-import static org.kingcobra.mac.exchange.LimitOrder.TimeInForce.IMMEDIATE_OR_CANCEL;
+import static org.kingcobra.mac.exchange.LimitOrder.Validity.GOOD_TILL_CANCELLED;
+import static org.kingcobra.mac.exchange.LimitOrder.Validity.IMMEDIATE_OR_CANCEL;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Streams;

@@ -160,7 +160,7 @@ public sealed interface SimEvent {
     /** A Byzantine client has broken the rules, instead of sending an honest envelope. */
     record ClientMisbehaved(long atMicros, int node, ClientFaultKind kind) implements SimEvent {}
 
-    /** All faults have ended, except the behaviour of Byzantine nodes. */
+    /** All faults have ended, except the behavior of Byzantine nodes. */
     record Healed(long atMicros) implements SimEvent {}
 
     /**

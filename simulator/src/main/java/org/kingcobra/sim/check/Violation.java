@@ -31,7 +31,7 @@ public record Violation(
     }
 
     /** Reports an incompatible release, with the message that explains why it refuses to run. */
-    public static Violation ofUnfitRelease(long atMicros, int node, long sequence, @Nullable String refusal) {
+    public static Violation ofIncompatibleRelease(long atMicros, int node, long sequence, @Nullable String refusal) {
         String advice = "Put each change of a service under a new version: see docs/how-to/upgrade.md.";
         return new Violation(
                 RELEASE_IS_COMPATIBLE,

@@ -297,7 +297,7 @@ public sealed interface Fault {
     }
 
     /** A replica misbehaves. It counts against f for the whole run, because its signatures stay valid. */
-    record Byzantine(int replicaId, TimeSpan during, Behaviour behaviour) implements Fault {
+    record Byzantine(int replicaId, TimeSpan during, Behavior behavior) implements Fault {
         public Byzantine {
             checkNode(replicaId);
         }
@@ -309,7 +309,7 @@ public sealed interface Fault {
 
         @Override
         public Fault during(TimeSpan other) {
-            return new Byzantine(replicaId, other, behaviour);
+            return new Byzantine(replicaId, other, behavior);
         }
 
         @Override

@@ -32,7 +32,7 @@ public enum FaultKind {
     /** The disk of a running replica suffers a {@link DiskFaultKind}. */
     DISK("disk", text -> new Fault.DiskFault(text.node(), text.window(), text.constant(DiskFaultKind.class))),
     /** A replica deliberately violates the protocol. */
-    BYZANTINE("byz", text -> new Fault.Byzantine(text.node(), text.window(), text.constant(Behaviour.class))),
+    BYZANTINE("byz", text -> new Fault.Byzantine(text.node(), text.window(), text.constant(Behavior.class))),
     /**
      * Two copies of a replica run with the same key and reach different peers, so they may send conflicting messages.
      */

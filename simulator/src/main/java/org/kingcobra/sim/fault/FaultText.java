@@ -195,7 +195,7 @@ final class FaultText {
 
         @Override
         public String byzantine(Fault.Byzantine fault) {
-            return fields(fault.replicaId(), fault.during(), fault.behaviour());
+            return fields(fault.replicaId(), fault.during(), fault.behavior());
         }
 
         @Override

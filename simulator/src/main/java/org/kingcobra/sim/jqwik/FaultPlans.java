@@ -13,7 +13,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
@@ -80,7 +80,7 @@ public final class FaultPlans {
                         .with(plan));
     }
 
-    /** Leaves out behaviours of replicas beyond f. */
+    /** Leaves out behaviors of replicas beyond f. */
     private FaultPlan withinBudget(List<Fault> generated) {
         int f = new GroupSize(replicas).f();
         TreeSet<Integer> byzantine = new TreeSet<>();
@@ -148,7 +148,7 @@ public final class FaultPlans {
                                             DiskFaultKind.HUNG))
                             .as(Fault.DiskFault::new);
                 case BYZANTINE ->
-                    Combinators.combine(replicaIds(), windows(), Arbitraries.of(Behaviour.class))
+                    Combinators.combine(replicaIds(), windows(), Arbitraries.of(Behavior.class))
                             .as(Fault.Byzantine::new);
                 case TWINS -> Combinators.combine(replicaIds(), windows()).as(Fault.Twins::new);
                 case CLIENT ->

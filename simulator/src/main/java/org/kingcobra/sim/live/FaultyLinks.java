@@ -43,7 +43,7 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.actors.CoreCommandGenerator;
 import org.kingcobra.sim.internal.actors.ReplayMaterial;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica;
@@ -52,7 +52,7 @@ import org.kingcobra.sim.internal.byzantine.CollusionPlan;
 import org.kingcobra.sim.internal.byzantine.FalseAnswer;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Puts the simulator's Byzantine behaviours between real replicas of one process and their links. */
+/** Puts the simulator's Byzantine behaviors between real replicas of one process and their links. */
 final class FaultyLinks implements AutoCloseable {
     private final List<Identity> identities;
     private final OrderSettings settings;
@@ -60,10 +60,10 @@ final class FaultyLinks implements AutoCloseable {
     private final Supplier<Digest> historyId;
     private final IntFunction<StateImage> states;
     private final Map<Integer, FaultyEndpoint> endpoints = new ConcurrentHashMap<>();
-    private final Map<Behaviour, Long> acted = new TreeMap<>();
+    private final Map<Behavior, Long> acted = new TreeMap<>();
     private final RandomStream random;
     private final CollusionPlan plan;
-    /** The thread of all Byzantine behaviours, so that no correct replica waits for them. */
+    /** The thread of all Byzantine behaviors, so that no correct replica waits for them. */
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
             1,
             new ThreadFactoryBuilder()
@@ -71,7 +71,7 @@ final class FaultyLinks implements AutoCloseable {
                     .setDaemon(true)
                     .build());
 
-    /** The first exception that a behaviour threw. */
+    /** The first exception that a behavior threw. */
     private volatile @Nullable Throwable failure;
 
     FaultyLinks(
@@ -101,24 +101,24 @@ final class FaultyLinks implements AutoCloseable {
         return new Tapped(direct);
     }
 
-    void begin(int replica, Behaviour behaviour) {
+    void begin(int replica, Behavior behavior) {
         checkArgument(
                 replica >= 0 && replica < identities.size(),
                 "expected a replica that the group started with (0 to %s), got %s",
                 identities.size() - 1,
                 replica);
         FaultyEndpoint endpoint = endpoints.computeIfAbsent(replica, FaultyEndpoint::new);
-        onThread(() -> endpoint.faulty.begin(behaviour));
+        onThread(() -> endpoint.faulty.begin(behavior));
     }
 
-    void end(int replica, Behaviour behaviour) {
+    void end(int replica, Behavior behavior) {
         FaultyEndpoint endpoint = endpoints.get(replica);
         if (endpoint != null) {
-            onThread(() -> endpoint.faulty.end(behaviour));
+            onThread(() -> endpoint.faulty.end(behavior));
         }
     }
 
-    Map<Behaviour, Long> acted() {
+    Map<Behavior, Long> acted() {
         synchronized (acted) {
             return new TreeMap<>(acted);
         }
@@ -147,15 +147,15 @@ final class FaultyLinks implements AutoCloseable {
         }
     }
 
-    /** Stops all behaviours, and throws an {@link IllegalStateException} if one of them had failed. */
+    /** Stops all behaviors, and throws an {@link IllegalStateException} if one of them had failed. */
     @Override
     public void close() {
-        // The shutdown interrupts a running behaviour, so only an earlier failure counts.
+        // The shutdown interrupts a running behavior, so only an earlier failure counts.
         Throwable cause = thread.isShutdown() ? null : failure;
         thread.shutdownNow();
         if (cause != null) {
             throw new IllegalStateException(
-                    "a Byzantine behaviour threw an exception, so some faults were not injected: see the cause", cause);
+                    "a Byzantine behavior threw an exception, so some faults were not injected: see the cause", cause);
         }
     }
 
@@ -180,7 +180,7 @@ final class FaultyLinks implements AutoCloseable {
             }
         }
 
-        /** A replica's behaviours end when its key is replaced. */
+        /** A replica's behaviors end when its key is replaced. */
         @Override
         public void configured(int replicaId, ConfigurationChain chain, SortedMap<Integer, Member> peers) {
             endpoints
@@ -368,7 +368,7 @@ final class FaultyLinks implements AutoCloseable {
             transmit(to, Links.Topic.STATE, TransferCodec.encode(message));
         }
 
-        /** Sends a message. If the receiver is Byzantine too, its behaviours see it. */
+        /** Sends a message. If the receiver is Byzantine too, its behaviors see it. */
         private void transmit(int to, Links.Topic topic, ByteString bytes) {
             Tapped through = links;
             if (to != replicaId && through != null) {
@@ -410,9 +410,9 @@ final class FaultyLinks implements AutoCloseable {
         }
 
         @Override
-        public void misbehaved(Behaviour behaviour) {
+        public void misbehaved(Behavior behavior) {
             synchronized (acted) {
-                acted.merge(behaviour, 1L, Math::addExact);
+                acted.merge(behavior, 1L, Math::addExact);
             }
         }
 

@@ -9,7 +9,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.internal.embedded.GroupLauncher;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 
 /**
  * A group in this process whose replicas misbehave on demand, in every way that the simulator knows. It tests a real
@@ -17,7 +17,7 @@ import org.kingcobra.sim.fault.Behaviour;
  *
  * <pre>{@code
  * try (FaultyReplicas faulty = FaultyReplicas.start(4, GroupOptions.DEFAULT, mount)) {
- *     faulty.begin(2, Behaviour.EQUIVOCATOR);
+ *     faulty.begin(2, Behavior.EQUIVOCATOR);
  *     Client client = faulty.group().client(Identities.generate());
  * }
  * }</pre>
@@ -52,28 +52,28 @@ public final class FaultyReplicas implements AutoCloseable {
     }
 
     /**
-     * Adds a behaviour to those that the replica already has.
+     * Adds a behavior to those that the replica already has.
      *
      * @throws IllegalArgumentException if the group did not start with this replica
      */
-    public void begin(int replica, Behaviour behaviour) {
-        links.begin(replica, behaviour);
+    public void begin(int replica, Behavior behavior) {
+        links.begin(replica, behavior);
     }
 
-    /** Removes a behaviour from the replica. */
-    public void end(int replica, Behaviour behaviour) {
-        links.end(replica, behaviour);
+    /** Removes a behavior from the replica. */
+    public void end(int replica, Behavior behavior) {
+        links.end(replica, behavior);
     }
 
-    /** How often each behaviour has taken effect so far. */
-    public Map<Behaviour, Long> acted() {
+    /** How often each behavior has taken effect so far. */
+    public Map<Behavior, Long> acted() {
         return links.acted();
     }
 
     /**
-     * Stops the behaviours and closes the group.
+     * Stops the behaviors and closes the group.
      *
-     * @throws IllegalStateException if a behaviour threw an exception, so that some faults were not injected
+     * @throws IllegalStateException if a behavior threw an exception, so that some faults were not injected
      */
     @Override
     public void close() {

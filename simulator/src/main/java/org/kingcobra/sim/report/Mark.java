@@ -67,7 +67,7 @@ public enum Mark {
     /**
      * A replica detected that its data folder was an old copy, because a peer presented a vote that the folder lacked.
      */
-    OUTDATED_FOLDER_SET_ASIDE,
+    OUTDATED_FOLDER_QUARANTINED,
     /** A replica stopped because its data and that of its peers belonged to different histories of the group. */
     STOPPED_ON_HISTORY_MISMATCH,
     /** A replica restarted with a newer format version. */

@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.scenario.Scenario;
 
@@ -22,7 +22,7 @@ import org.kingcobra.sim.scenario.Scenario;
  * @param violations the earliest first; at equal times, those with details first
  * @param trace the hash of the run, which is equal for equal scenarios on every machine
  * @param faults how many faults of each kind have begun
- * @param behaviours how often each Byzantine behaviour took effect
+ * @param behaviors how often each Byzantine behavior took effect
  * @param virtualMicros the length of the run in virtual time
  * @param events the number of scheduled actions that have run
  */
@@ -32,7 +32,7 @@ public record SimReport(
         Digest trace,
         Marks marks,
         SortedMap<FaultKind, Long> faults,
-        SortedMap<Behaviour, Long> behaviours,
+        SortedMap<Behavior, Long> behaviors,
         long virtualMicros,
         long events) {
     public SimReport {
@@ -41,14 +41,14 @@ public record SimReport(
                         .thenComparing(found -> found.details().isEmpty()),
                 violations);
         faults = ImmutableSortedMap.copyOfSorted(faults);
-        behaviours = ImmutableSortedMap.copyOfSorted(behaviours);
+        behaviors = ImmutableSortedMap.copyOfSorted(behaviors);
     }
 
     /** The same report with one more violation. */
     public SimReport with(Violation found) {
         List<Violation> all =
                 ImmutableList.<Violation>builder().addAll(violations).add(found).build();
-        return new SimReport(scenario, all, trace, marks, faults, behaviours, virtualMicros, events);
+        return new SimReport(scenario, all, trace, marks, faults, behaviors, virtualMicros, events);
     }
 
     /** Whether the run has violated no invariant. */

@@ -13,7 +13,7 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 
 class FaultyLinksTest {
     private final List<Identity> keys =
@@ -25,23 +25,23 @@ class FaultyLinksTest {
     void aReplicaWithoutAKnownKeyIsRejected() {
         try (FaultyLinks links =
                 new FaultyLinks(keys, EngineSettings.DEFAULT, () -> genesis, genesis::groupId, replica -> fail())) {
-            assertThrows(IllegalArgumentException.class, () -> links.begin(4, Behaviour.SILENT));
+            assertThrows(IllegalArgumentException.class, () -> links.begin(4, Behavior.SILENT));
         }
     }
 
     /** A test would otherwise pass against a replica that has stopped misbehaving. */
     @Test
     @Timeout(60)
-    void anExceptionInABehaviourReachesTheTest() throws InterruptedException {
+    void anExceptionInABehaviorReachesTheTest() throws InterruptedException {
         RuntimeException bug = new IllegalArgumentException("a bug");
-        // Both behaviours run on one thread, so the first has failed when the second begins.
+        // Both behaviors run on one thread, so the first has failed when the second begins.
         CountDownLatch begun = new CountDownLatch(2);
         FaultyLinks links = new FaultyLinks(keys, EngineSettings.DEFAULT, () -> genesis, genesis::groupId, replica -> {
             begun.countDown();
             throw bug;
         });
-        links.begin(0, Behaviour.CORE_COMMANDS);
-        links.begin(1, Behaviour.CORE_COMMANDS);
+        links.begin(0, Behavior.CORE_COMMANDS);
+        links.begin(1, Behavior.CORE_COMMANDS);
         begun.await();
 
         assertSame(bug, assertThrows(IllegalStateException.class, links::close).getCause());

@@ -38,10 +38,10 @@ import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 
 /**
- * Each behaviour in a real group under load. The replies stay right, the group stays live, and provable faults are
+ * Each behavior in a real group under load. The replies stay right, the group stays live, and provable faults are
  * reported.
  */
 class FaultyReplicasIT {
@@ -53,17 +53,17 @@ class FaultyReplicasIT {
     private static final long GIVE_UP_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     /** These have nothing to falsify until a leader changes or a replica catches up. */
-    private static final Set<Behaviour> AT_RESTARTS =
-            EnumSet.of(Behaviour.FALSE_STATE, Behaviour.FALSE_STOP_DATA, Behaviour.FALSE_SYNC);
+    private static final Set<Behavior> AT_RESTARTS =
+            EnumSet.of(Behavior.FALSE_STATE, Behavior.FALSE_STOP_DATA, Behavior.FALSE_SYNC);
 
-    /** The behaviours that sign two values, or an envelope that no client has signed. */
-    private static final Set<Behaviour> PROVABLE = EnumSet.of(
-            Behaviour.EQUIVOCATOR,
-            Behaviour.RECANTING,
-            Behaviour.FORGER,
-            Behaviour.DOUBLE_VOTER,
-            Behaviour.FALSE_REPLIES,
-            Behaviour.EVASIVE_REPLIES);
+    /** The behaviors that sign two values, or an envelope that no client has signed. */
+    private static final Set<Behavior> PROVABLE = EnumSet.of(
+            Behavior.EQUIVOCATOR,
+            Behavior.RECANTING,
+            Behavior.FORGER,
+            Behavior.DOUBLE_VOTER,
+            Behavior.FALSE_REPLIES,
+            Behavior.EVASIVE_REPLIES);
 
     /** A slow leader takes almost a second for each round. */
     private int slowAnswers = 64;
@@ -100,14 +100,14 @@ class FaultyReplicasIT {
     @ParameterizedTest
     @EnumSource
     @Tag("nightly")
-    void theGroupGoesOnWithRightAnswers(Behaviour behaviour, @TempDir Path folder) {
+    void theGroupGoesOnWithRightAnswers(Behavior behavior, @TempDir Path folder) {
         GroupOptions options =
-                mayRestart(behaviour) ? LONG_TIMEOUT.withFolder(folder, Durability.DURABLE) : LONG_TIMEOUT;
+                mayRestart(behavior) ? LONG_TIMEOUT.withFolder(folder, Durability.DURABLE) : LONG_TIMEOUT;
         try (FaultyReplicas replicas = FaultyReplicas.start(4, options, Mount.of(Counting::new));
                 Client client = replicas.group().client(Identities.generate())) {
             ReplicaGroup group = replicas.group();
-            replicas.begin(faultyReplica(behaviour), behaviour);
-            play(behaviour, client, new Controls(replicas::acted, group::crash, group::restart, group::metrics));
+            replicas.begin(faultyReplica(behavior), behavior);
+            play(behavior, client, new Controls(replicas::acted, group::crash, group::restart, group::metrics));
         }
     }
 
@@ -115,31 +115,31 @@ class FaultyReplicasIT {
     @Tag("nightly")
     void aSlowLeaderIsOutlastedForAllAnswers(@TempDir Path folder) {
         slowAnswers = ANSWERS;
-        theGroupGoesOnWithRightAnswers(Behaviour.SLOW_LEADER, folder);
+        theGroupGoesOnWithRightAnswers(Behavior.SLOW_LEADER, folder);
     }
 
     @Test
     void falseRepliesAreExposedOverTls(@TempDir Path folder) throws InterruptedException {
-        overTls(Behaviour.FALSE_REPLIES, folder);
+        overTls(Behavior.FALSE_REPLIES, folder);
     }
 
     @Test
     void aReplicaThatSignsAnyCoreCommandChangesNoAnswer(@TempDir Path folder) {
-        theGroupGoesOnWithRightAnswers(Behaviour.CORE_COMMANDS, folder);
+        theGroupGoesOnWithRightAnswers(Behavior.CORE_COMMANDS, folder);
     }
 
     /** A client's connection does not pass the links of a replica, so only an embedded one can be made to drop requests. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DROPS_REQUESTS")
     @Tag("nightly")
-    void overTls(Behaviour behaviour, @TempDir Path folder) throws InterruptedException {
+    void overTls(Behavior behavior, @TempDir Path folder) throws InterruptedException {
         slowAnswers = ANSWERS;
         try (FaultyTlsGroup group = new FaultyTlsGroup(folder, Mount.of(Counting::new))) {
             group.startAll();
             try (Client client = Clients.connect(group.config, Identities.generate(), LONG_TIMEOUT.client())) {
-                group.faults.begin(faultyReplica(behaviour), behaviour);
+                group.faults.begin(faultyReplica(behavior), behavior);
                 play(
-                        behaviour,
+                        behavior,
                         client,
                         new Controls(
                                 group.faults::acted,
@@ -148,7 +148,7 @@ class FaultyReplicasIT {
                                 replicaId -> group.server(replicaId).metrics()));
                 for (int replicaId = 0; replicaId < 4; replicaId++) {
                     ReplicaServer server = group.server(replicaId);
-                    if (replicaId != faultyReplica(behaviour)) {
+                    if (replicaId != faultyReplica(behavior)) {
                         Awaitility.await("replica " + replicaId)
                                 .atMost(Duration.ofMinutes(1))
                                 .until(() -> server.status()
@@ -161,36 +161,36 @@ class FaultyReplicasIT {
     }
 
     private record Controls(
-            Supplier<Map<Behaviour, Long>> acted,
+            Supplier<Map<Behavior, Long>> acted,
             IntConsumer crash,
             IntConsumer restart,
             IntFunction<ReplicaMetrics> metrics) {}
 
     /** Replica 0 leads first. */
-    private static int faultyReplica(Behaviour behaviour) {
-        return AT_RESTARTS.contains(behaviour) ? 1 : 0;
+    private static int faultyReplica(Behavior behavior) {
+        return AT_RESTARTS.contains(behavior) ? 1 : 0;
     }
 
     /** A leader may be replaced before a correct replica has seen both proposals. Restarts let it lead again. */
-    private static boolean mayRestart(Behaviour behaviour) {
-        return AT_RESTARTS.contains(behaviour) || PROVABLE.contains(behaviour);
+    private static boolean mayRestart(Behavior behavior) {
+        return AT_RESTARTS.contains(behavior) || PROVABLE.contains(behavior);
     }
 
-    private void play(Behaviour behaviour, Client client, Controls group) {
-        int faulty = faultyReplica(behaviour);
+    private void play(Behavior behavior, Client client, Controls group) {
+        int faulty = faultyReplica(behavior);
         long startNanos = System.nanoTime();
         for (int round = 0;
-                !group.acted.get().containsKey(behaviour)
-                        || (PROVABLE.contains(behaviour) && !isProved(client))
+                !group.acted.get().containsKey(behavior)
+                        || (PROVABLE.contains(behavior) && !isProved(client))
                         || round == 0;
                 round++) {
             assertTrue(
                     System.nanoTime() - startNanos < GIVE_UP_NANOS,
                     () -> "not played or not named: " + group.acted.get());
-            if (AT_RESTARTS.contains(behaviour) || (mayRestart(behaviour) && round > 0)) {
-                restart(group, round % 4, behaviour, client);
+            if (AT_RESTARTS.contains(behavior) || (mayRestart(behavior) && round > 0)) {
+                restart(group, round % 4, behavior, client);
             }
-            count(client, behaviour == Behaviour.SLOW_LEADER ? slowAnswers : ANSWERS);
+            count(client, behavior == Behavior.SLOW_LEADER ? slowAnswers : ANSWERS);
         }
         assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), "nobody else is blamed");
         boolean isReported = client.faults().stream()
@@ -205,17 +205,17 @@ class FaultyReplicasIT {
                 "a replica's proof is in its metrics");
         System.out.printf(
                 "%s: acted %d times, %d answers, longest wait %d ms, %s%n",
-                behaviour,
-                group.acted.get().get(behaviour),
+                behavior,
+                group.acted.get().get(behavior),
                 answered,
                 TimeUnit.NANOSECONDS.toMillis(longestNanos),
                 isProved(client) ? "named with proof" : "no proof");
     }
 
     /** A restarted leader steps down. A replica that has missed a checkpoint fetches a state. */
-    private void restart(Controls group, int replica, Behaviour behaviour, Client client) {
+    private void restart(Controls group, int replica, Behavior behavior, Client client) {
         group.crash.accept(replica);
-        if (behaviour == Behaviour.FALSE_STATE) {
+        if (behavior == Behavior.FALSE_STATE) {
             count(client, ANSWERS);
         }
         group.restart.accept(replica);

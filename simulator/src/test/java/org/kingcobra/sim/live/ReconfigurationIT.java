@@ -27,7 +27,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.verify.OfflineVerifier;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 
 /** A real embedded group changes while a client counts. Each count must come once, in order, and be read back. */
 class ReconfigurationIT {
@@ -86,7 +86,7 @@ class ReconfigurationIT {
 
     @Test
     void aReplicaThatIsConvictedOfEquivocationIsReplaced() {
-        replicas.begin(0, Behaviour.DOUBLE_VOTER);
+        replicas.begin(0, Behavior.DOUBLE_VOTER);
         while (client.faults().isEmpty() && counted < 10_000) {
             count();
         }

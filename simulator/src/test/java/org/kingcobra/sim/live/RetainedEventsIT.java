@@ -17,7 +17,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.junit.Sim;
 import org.kingcobra.sim.junit.SimTest;
 
@@ -50,16 +50,16 @@ class RetainedEventsIT {
 
     @ParameterizedTest
     @EnumSource(names = {"FALSE_REPLIES", "STALE", "SILENT"})
-    void aFaultyReplicaNeitherChangesNorWithholdsAnEvent(Behaviour behaviour) throws InterruptedException {
+    void aFaultyReplicaNeitherChangesNorWithholdsAnEvent(Behavior behavior) throws InterruptedException {
         GroupOptions options =
                 GroupOptions.DEFAULT.withClient(ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(1)));
         try (FaultyReplicas faulty = FaultyReplicas.start(4, options, Services.mount(Bell::new));
                 Client client = faulty.group().client(Identities.generate());
                 EventFollower<Rang> follower = EventFollower.of(client, "bell", Rang.class)) {
-            faulty.begin(2, behaviour);
+            faulty.begin(2, behavior);
             // The other three may finish ten rounds before the faulty replica has had anything to send.
             for (int round = 0;
-                    round < 10 || (round < ROUNDS_MAX && !faulty.acted().containsKey(behaviour));
+                    round < 10 || (round < ROUNDS_MAX && !faulty.acted().containsKey(behavior));
                     round++) {
                 List<Rang> published = new ArrayList<>();
                 for (String door : List.of("front", "back")) {
@@ -71,7 +71,7 @@ class RetainedEventsIT {
                                 .map(event -> event.value())
                                 .toList());
             }
-            assertTrue(faulty.acted().getOrDefault(behaviour, 0L) > 0, "the replica has never misbehaved");
+            assertTrue(faulty.acted().getOrDefault(behavior, 0L) > 0, "the replica has never misbehaved");
         }
     }
 }

@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.testing.ShareOfTries;
@@ -33,7 +33,7 @@ class AgreementScenariosTest {
     void anEquivocatingLeaderIsConvictedAndDividesNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
-                    .behaviours(0, Behaviour.EQUIVOCATOR)
+                    .behaviors(0, Behavior.EQUIVOCATOR)
                     .survives()
                     .convicts(0);
         }
@@ -42,7 +42,7 @@ class AgreementScenariosTest {
     @Test
     @Attack("S9")
     void aReplicaThatGotTheOtherProposalBeforeAPartitionExecutesTheNextLeadersDecision() {
-        TestCluster cluster = TestCluster.of(1, 4).behaviours(0, Behaviour.SILENT);
+        TestCluster cluster = TestCluster.of(1, 4).behaviors(0, Behavior.SILENT);
         ByteString first = cluster.rogues().envelope(0, 1, "to the first");
         ByteString second = cluster.rogues().envelope(0, 1, "to the second");
         Slot slot = cluster.slot(0, 1);
@@ -69,8 +69,7 @@ class AgreementScenariosTest {
      */
     @Test
     void moreThanFThatConspireDivideTheOthersAndThatIsSeen() {
-        TestCluster cluster =
-                TestCluster.of(1, 4).behaviours(0, Behaviour.SILENT).behaviours(1, Behaviour.SILENT);
+        TestCluster cluster = TestCluster.of(1, 4).behaviors(0, Behavior.SILENT).behaviors(1, Behavior.SILENT);
         Slot slot = cluster.slot(0, 1);
         for (int victim = 2; victim < 4; victim++) {
             int to = victim;
@@ -106,10 +105,10 @@ class AgreementScenariosTest {
         for (int victim = 0; victim < ShareOfTries.of(4); victim++) {
             for (long at = 1_000; at < 12_000; at += 12_000 / ShareOfTries.of(6)) {
                 TestCluster.of(victim, 4)
-                        .behaviours(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_STOP_DATA)
+                        .behaviors(0, Behavior.EQUIVOCATOR, Behavior.FALSE_STOP_DATA)
                         .cutOff(victim, at, at + 700_000)
                         .survives()
-                        .misbehaved(Behaviour.EQUIVOCATOR);
+                        .misbehaved(Behavior.EQUIVOCATOR);
             }
         }
     }
@@ -122,18 +121,18 @@ class AgreementScenariosTest {
         long inSyncs = 0;
         for (int seed = 0; seed < 2 * TestCluster.seeds(SEEDS); seed++) {
             TestCluster few = TestCluster.of(seed, 4)
-                    .behaviours(2, Behaviour.FALSE_STOP_DATA, Behaviour.DOUBLE_VOTER)
+                    .behaviors(2, Behavior.FALSE_STOP_DATA, Behavior.DOUBLE_VOTER)
                     .cutOff(0, 4_000, 600_000)
                     .survives();
-            inStopDatas += few.behaviours()
+            inStopDatas += few.behaviors()
                     .count(2, message -> message instanceof Message.StopData said && isFalse(few, said.data()));
             TestCluster many = TestCluster.of(seed + 100, 7)
                     .rough()
-                    .behaviours(0, Behaviour.FALSE_STOP_DATA, Behaviour.SLOW_LEADER)
-                    .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.FALSE_STOP_DATA)
+                    .behaviors(0, Behavior.FALSE_STOP_DATA, Behavior.SLOW_LEADER)
+                    .behaviors(1, Behavior.FALSE_SYNC, Behavior.FALSE_STOP_DATA)
                     .cutOff(0, 5_000, 600_000)
                     .survives();
-            inSyncs += many.behaviours()
+            inSyncs += many.behaviors()
                     .count(
                             1,
                             message -> message instanceof Message.Sync sync
@@ -163,10 +162,10 @@ class AgreementScenariosTest {
         for (int seed = 0; seed < TestCluster.seeds(10) || (withDifferentSyncs < 3 && seed < 10); seed++) {
             TreeSet<Digest> syncs = new TreeSet<>();
             TestCluster cluster = TestCluster.of(seed, 4)
-                    .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.EQUIVOCATOR)
+                    .behaviors(1, Behavior.FALSE_SYNC, Behavior.EQUIVOCATOR)
                     .cutOff(0, 5_000, 400_000)
                     .survives();
-            cluster.behaviours()
+            cluster.behaviors()
                     .count(
                             1,
                             message -> message instanceof Message.Sync sync
@@ -183,7 +182,7 @@ class AgreementScenariosTest {
     void aReplicaThatVotesForTwoValuesIsConvicted() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
-                    .behaviours(2, Behaviour.DOUBLE_VOTER)
+                    .behaviors(2, Behavior.DOUBLE_VOTER)
                     .survives()
                     .convicts(2);
         }
@@ -195,9 +194,9 @@ class AgreementScenariosTest {
     void trueVotesUnderFalseNamesConvictNobodyAndCountForNothing() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4)
-                    .behaviours(1, Behaviour.IMPERSONATOR)
+                    .behaviors(1, Behavior.IMPERSONATOR)
                     .survives()
-                    .misbehaved(Behaviour.IMPERSONATOR);
+                    .misbehaved(Behavior.IMPERSONATOR);
             assertTrue(cluster.accused().isEmpty(), "nobody has signed two values");
         }
     }
@@ -208,20 +207,20 @@ class AgreementScenariosTest {
     void aVoteWhoseSignatureIsInvalidForSomeDividesNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
-                    .behaviours(0, Behaviour.INVALID_SIGNATURES)
+                    .behaviors(0, Behavior.INVALID_SIGNATURES)
                     .survives()
-                    .misbehaved(Behaviour.INVALID_SIGNATURES);
+                    .misbehaved(Behavior.INVALID_SIGNATURES);
             TestCluster.of(seed, 4)
                     .rough()
-                    .behaviours(3, Behaviour.INVALID_SIGNATURES)
+                    .behaviors(3, Behavior.INVALID_SIGNATURES)
                     .survives()
-                    .misbehaved(Behaviour.INVALID_SIGNATURES);
+                    .misbehaved(Behavior.INVALID_SIGNATURES);
         }
         SimReport withRealKeys = Simulation.run(Scenario.parse(
                 "v2:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:1.10.3.20000:2000000:within.ED25519:"
                         + "byz,0,0-ever,INVALID_SIGNATURES"));
         assertEquals(List.of(), withRealKeys.violations());
-        assertTrue(withRealKeys.behaviours().containsKey(Behaviour.INVALID_SIGNATURES));
+        assertTrue(withRealKeys.behaviors().containsKey(Behavior.INVALID_SIGNATURES));
     }
 
     @Test
@@ -231,8 +230,8 @@ class AgreementScenariosTest {
         int convicted = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 7)
-                    .behaviours(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC)
-                    .behaviours(1, Behaviour.EQUIVOCATOR, Behaviour.DOUBLE_VOTER, Behaviour.FALSE_STOP_DATA)
+                    .behaviors(0, Behavior.EQUIVOCATOR, Behavior.FALSE_SYNC)
+                    .behaviors(1, Behavior.EQUIVOCATOR, Behavior.DOUBLE_VOTER, Behavior.FALSE_STOP_DATA)
                     .survives();
             convicted += cluster.accused().contains(0) ? 1 : 0;
         }
@@ -241,10 +240,10 @@ class AgreementScenariosTest {
                 "expected the faulty replica to be reported in most runs, got " + convicted);
         TestCluster.of(1, 10)
                 .rough()
-                .behaviours(0, Behaviour.EQUIVOCATOR)
-                .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.DOUBLE_VOTER)
-                .behaviours(2, Behaviour.FORGER, Behaviour.FALSE_STOP_DATA)
+                .behaviors(0, Behavior.EQUIVOCATOR)
+                .behaviors(1, Behavior.FALSE_SYNC, Behavior.DOUBLE_VOTER)
+                .behaviors(2, Behavior.FORGER, Behavior.FALSE_STOP_DATA)
                 .survives()
-                .misbehaved(Behaviour.EQUIVOCATOR, Behaviour.FALSE_SYNC, Behaviour.DOUBLE_VOTER);
+                .misbehaved(Behavior.EQUIVOCATOR, Behavior.FALSE_SYNC, Behavior.DOUBLE_VOTER);
     }
 }

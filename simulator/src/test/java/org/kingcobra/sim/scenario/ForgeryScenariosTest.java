@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.group.TestCluster;
 
 /** Operations that nobody asked for, operations that come again, and bytes that are none. */
@@ -33,10 +33,10 @@ class ForgeryScenariosTest {
     void anOperationThatNoClientSignedIsExecutedByNobodyAndConvictsTheLeaderThatProposedIt() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4)
-                    .behaviours(0, Behaviour.FORGER)
+                    .behaviors(0, Behavior.FORGER)
                     .survives()
                     .convicts(0);
-            assertTrue(cluster.behaviours().evidence().stream()
+            assertTrue(cluster.behaviors().evidence().stream()
                     .anyMatch(found -> found instanceof Evidence.ForgedEnvelope));
         }
     }
@@ -78,21 +78,21 @@ class ForgeryScenariosTest {
     void anOrderedEnvelopeThatIsProposedAgainExecutesNoSecondTime() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster few =
-                    TestCluster.of(seed, 4).behaviours(0, Behaviour.REPLAYER).survives();
-            assertTrue(few.behaviours().count(0, message -> isProposedAgain(few, message)) > 0, "nothing came again");
+                    TestCluster.of(seed, 4).behaviors(0, Behavior.REPLAYER).survives();
+            assertTrue(few.behaviors().count(0, message -> isProposedAgain(few, message)) > 0, "nothing came again");
             TestCluster many = TestCluster.of(seed, 7)
                     .rough()
-                    .behaviours(0, Behaviour.REPLAYER)
-                    .behaviours(1, Behaviour.REPLAYER)
+                    .behaviors(0, Behavior.REPLAYER)
+                    .behaviors(1, Behavior.REPLAYER)
                     .survives();
-            assertTrue(many.behaviours().count(0, message -> isProposedAgain(many, message)) > 0, "nothing came again");
+            assertTrue(many.behaviors().count(0, message -> isProposedAgain(many, message)) > 0, "nothing came again");
         }
     }
 
     private static boolean isProposedAgain(TestCluster cluster, Message message) {
         return message instanceof Message.Propose propose
                 && propose.batch().envelopes().stream()
-                        .anyMatch(envelope -> cluster.behaviours()
+                        .anyMatch(envelope -> cluster.behaviors()
                                 .wasOrderedBefore(propose.vote().slot().sequence(), envelope));
     }
 
@@ -157,9 +157,9 @@ class ForgeryScenariosTest {
             }
         }
         cluster.survives();
-        assertTrue(sent.stream().allMatch(cluster.behaviours()::wasOrdered), "all are ordered, as any client may ask");
+        assertTrue(sent.stream().allMatch(cluster.behaviors()::wasOrdered), "all are ordered, as any client may ask");
         assertTrue(
-                ofReplicas.stream().noneMatch(cluster.behaviours()::wasOrdered),
+                ofReplicas.stream().noneMatch(cluster.behaviors()::wasOrdered),
                 "a replica's key signs its own commands only");
     }
 
@@ -189,19 +189,19 @@ class ForgeryScenariosTest {
     @Tag("full")
     void bytesWithoutSenseFromALeaderOrAFollowerHaltNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster leader = TestCluster.of(seed, 4).behaviours(0, Behaviour.GARBAGE);
+            TestCluster leader = TestCluster.of(seed, 4).behaviors(0, Behavior.GARBAGE);
             servesAfterwards(leader);
             assertTrue(
-                    leader.behaviours().count(0, ForgeryScenariosTest::isSenselessProposal) > 0, "no PROPOSE was odd");
-            TestCluster follower = TestCluster.of(seed, 4).behaviours(3, Behaviour.GARBAGE);
+                    leader.behaviors().count(0, ForgeryScenariosTest::isSenselessProposal) > 0, "no PROPOSE was odd");
+            TestCluster follower = TestCluster.of(seed, 4).behaviors(3, Behavior.GARBAGE);
             servesAfterwards(follower);
-            assertTrue(follower.behaviours().count(3, ForgeryScenariosTest::isSenselessStop) > 0, "no STOP was odd");
+            assertTrue(follower.behaviors().count(3, ForgeryScenariosTest::isSenselessStop) > 0, "no STOP was odd");
             TestCluster several = TestCluster.of(seed, 7)
                     .rough()
-                    .behaviours(0, Behaviour.GARBAGE)
-                    .behaviours(6, Behaviour.GARBAGE, Behaviour.MUTATOR);
+                    .behaviors(0, Behavior.GARBAGE)
+                    .behaviors(6, Behavior.GARBAGE, Behavior.MUTATOR);
             servesAfterwards(several);
-            several.misbehaved(Behaviour.GARBAGE, Behaviour.MUTATOR);
+            several.misbehaved(Behavior.GARBAGE, Behavior.MUTATOR);
         }
     }
 
@@ -236,7 +236,7 @@ class ForgeryScenariosTest {
             cluster.at(5_000, () -> cluster.say(3, stop(cluster, 3, regency)));
         }
         cluster.survives();
-        assertEquals(15, cluster.behaviours().count(3, Message.Stop.class::isInstance), "five to each of three");
+        assertEquals(15, cluster.behaviors().count(3, Message.Stop.class::isInstance), "five to each of three");
         assertEquals(0, cluster.regency(1), cluster.toString());
     }
 
@@ -249,7 +249,7 @@ class ForgeryScenariosTest {
     }
 
     private static void leavesALeaderThatProposes(Batch batch, TestCluster cluster) {
-        cluster.behaviours(0, Behaviour.SILENT); // but for this
+        cluster.behaviors(0, Behavior.SILENT); // but for this
         cluster.at(
                 1_000,
                 () -> cluster.say(
@@ -268,15 +268,14 @@ class ForgeryScenariosTest {
         long byFollowers = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS) || (byFollowers == 0 && seed < SEEDS); seed++) {
             TestCluster leader = TestCluster.of(seed, 4)
-                    .behaviours(0, Behaviour.TWIN_PROPOSALS)
+                    .behaviors(0, Behavior.TWIN_PROPOSALS)
                     .survives();
-            assertTrue(
-                    leader.behaviours().count(0, ForgeryScenariosTest::isOfOtherContent) > 0, "no batch was another");
+            assertTrue(leader.behaviors().count(0, ForgeryScenariosTest::isOfOtherContent) > 0, "no batch was another");
             TestCluster follower = TestCluster.of(seed, 4)
                     .rough()
-                    .behaviours(2, Behaviour.TWIN_PROPOSALS)
+                    .behaviors(2, Behavior.TWIN_PROPOSALS)
                     .survives();
-            byFollowers += follower.behaviours(Behaviour.TWIN_PROPOSALS);
+            byFollowers += follower.behaviors(Behavior.TWIN_PROPOSALS);
         }
         assertTrue(byFollowers > 0, "nobody asked a follower for a batch");
     }
@@ -292,10 +291,10 @@ class ForgeryScenariosTest {
     void aClientBelievesNoFaultyReplicaHoweverManyAnswersItSends() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 7)
-                    .behaviours(2, Behaviour.FALSE_REPLIES)
-                    .behaviours(5, Behaviour.FALSE_REPLIES)
+                    .behaviors(2, Behavior.FALSE_REPLIES)
+                    .behaviors(5, Behavior.FALSE_REPLIES)
                     .survives();
-            assertEquals(Set.of(2, 5), cluster.behaviours().blamed(), "clients have heard both");
+            assertEquals(Set.of(2, 5), cluster.behaviors().blamed(), "clients have heard both");
         }
     }
 }

@@ -27,7 +27,7 @@ class FreshTimeScenariosTest {
         return TestCluster.seeds(2);
     }
 
-    static List<String> behaviours() {
+    static List<String> behaviors() {
         return ShareOfTries.of(List.of("FALSE_TIME", "DROPS_REQUESTS", "CENSOR"));
     }
 
@@ -67,9 +67,9 @@ class FreshTimeScenariosTest {
 
     /** A Byzantine leader proposes commands at any time. It gets no readings if it drops requests. */
     @ParameterizedTest
-    @MethodSource("behaviours")
-    void aFaultyLeaderCannotOrderACommandBeforeTheReadings(String behaviour) {
-        holds("byz,0,0-ever," + behaviour + "+pause,1,300000-3500000+pause,2,300000-3500000+pause,3,300000-3500000");
+    @MethodSource("behaviors")
+    void aFaultyLeaderCannotOrderACommandBeforeTheReadings(String behavior) {
+        holds("byz,0,0-ever," + behavior + "+pause,1,300000-3500000+pause,2,300000-3500000+pause,3,300000-3500000");
     }
 
     /** Every correct replica is needed for each quorum, and their clocks are hours apart. */

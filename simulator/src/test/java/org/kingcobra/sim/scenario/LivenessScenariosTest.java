@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
@@ -23,27 +23,26 @@ class LivenessScenariosTest {
     private static final int SEEDS = 4;
     private static final long SOON_MICROS = 5_000_000;
 
-    static List<Behaviour> uselessBehaviours() {
+    static List<Behavior> uselessBehaviors() {
         return ShareOfTries.of(List.of(
-                Behaviour.SILENT,
-                Behaviour.SILENT_LEADER,
-                Behaviour.CENSOR,
-                Behaviour.FORGER,
-                Behaviour.TWIN_PROPOSALS,
-                Behaviour.INVALID_SIGNATURES));
+                Behavior.SILENT,
+                Behavior.SILENT_LEADER,
+                Behavior.CENSOR,
+                Behavior.FORGER,
+                Behavior.TWIN_PROPOSALS,
+                Behavior.INVALID_SIGNATURES));
     }
 
     @ParameterizedTest
-    @MethodSource("uselessBehaviours")
+    @MethodSource("uselessBehaviors")
     @Attack("L2")
     @Tag("full")
-    void aLeaderThatIsOfNoUseIsReplacedSoon(Behaviour behaviour) {
+    void aLeaderThatIsOfNoUseIsReplacedSoon(Behavior behavior) {
         int replaced = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster cluster =
-                    TestCluster.of(seed, 4).behaviours(0, behaviour).run();
+            TestCluster cluster = TestCluster.of(seed, 4).behaviors(0, behavior).run();
             assertTrue(cluster.nowMicros() < SOON_MICROS, "it took " + cluster.nowMicros() + " us: " + cluster);
-            cluster.settle().holds().misbehaved(behaviour);
+            cluster.settle().holds().misbehaved(behavior);
             replaced += cluster.leader(1) != 0 ? 1 : 0;
         }
         assertTrue(replaced > 0, "one that deceives too few peers is of use"); // It still leads.
@@ -55,8 +54,8 @@ class LivenessScenariosTest {
     void aRowOfUselessLeadersIsReplaced() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 7)
-                    .behaviours(0, Behaviour.SILENT_LEADER)
-                    .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.CENSOR)
+                    .behaviors(0, Behavior.SILENT_LEADER)
+                    .behaviors(1, Behavior.FALSE_SYNC, Behavior.CENSOR)
                     .survives();
             assertTrue(cluster.regency(2) >= 2, () -> "one of them leads still: " + cluster);
         }
@@ -152,12 +151,11 @@ class LivenessScenariosTest {
     @Tag("scaled")
     void aLeaderThatIsAsSlowAsItMayBeStillServes() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            TestCluster idle =
-                    new TestCluster(seed, new TestCluster.Size(4, 1, 5)).behaviours(0, Behaviour.SLOW_LEADER);
+            TestCluster idle = new TestCluster(seed, new TestCluster.Size(4, 1, 5)).behaviors(0, Behavior.SLOW_LEADER);
             assertEquals(
-                    0, idle.survives().misbehaved(Behaviour.SLOW_LEADER).regency(1), () -> "it was in time: " + idle);
+                    0, idle.survives().misbehaved(Behavior.SLOW_LEADER).regency(1), () -> "it was in time: " + idle);
             TestCluster busy =
-                    new TestCluster(seed, new TestCluster.Size(4, 12, 10)).behaviours(0, Behaviour.SLOW_LEADER);
+                    new TestCluster(seed, new TestCluster.Size(4, 12, 10)).behaviors(0, Behavior.SLOW_LEADER);
             assertEquals(1, busy.survives().regency(1), () -> "some waited for two of its batches: " + busy);
         }
     }
@@ -173,7 +171,7 @@ class LivenessScenariosTest {
             SimReport report = Simulation.run(Scenario.parse(replay).withSeed(seed));
             assertEquals(List.of(), report.violations(), "seed " + seed);
             assertTrue(report.marks().has(Mark.TIME_AGREED));
-            assertTrue(report.behaviours().containsKey(Behaviour.FALSE_TIME), "no clock has misbehaved");
+            assertTrue(report.behaviors().containsKey(Behavior.FALSE_TIME), "no clock has misbehaved");
         }
     }
 
@@ -183,9 +181,9 @@ class LivenessScenariosTest {
     void readingsOfClocksThatAreCenturiesOffConvinceNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4)
-                    .behaviours(2, Behaviour.FALSE_TIME)
+                    .behaviors(2, Behavior.FALSE_TIME)
                     .survives()
-                    .misbehaved(Behaviour.FALSE_TIME);
+                    .misbehaved(Behavior.FALSE_TIME);
             assertEquals(0, cluster.latestTimeMicros(), "agreed time before f+1 replicas have reported theirs");
         }
     }

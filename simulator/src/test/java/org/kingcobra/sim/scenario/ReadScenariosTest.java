@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.report.Mark;
@@ -29,13 +29,13 @@ class ReadScenariosTest {
     @ValueSource(strings = {"STALE", "FALSE_REPLIES", "EVASIVE_REPLIES"})
     @Attack("L18")
     @Tag("scaled")
-    void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behaviour) {
+    void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behavior) {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
-            SimReport report = run(FAULTY_AND_LAGGING.replace("STALE", behaviour), seed);
+            SimReport report = run(FAULTY_AND_LAGGING.replace("STALE", behavior), seed);
             assertTrue(report.marks().count(Mark.READ_FAST) >= 10, "fast reads of seed " + seed);
             assertTrue(report.marks().count(Mark.READ_ASKED_ALL) > 0, "no runner has failed with seed " + seed);
             assertTrue(
-                    report.behaviours().containsKey(Behaviour.valueOf(behaviour)),
+                    report.behaviors().containsKey(Behavior.valueOf(behavior)),
                     "nobody has misbehaved with seed " + seed);
         }
     }

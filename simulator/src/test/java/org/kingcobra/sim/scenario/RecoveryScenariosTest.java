@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.group.CrashTrigger;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.testing.ShareOfTries;
@@ -66,14 +66,14 @@ class RecoveryScenariosTest {
             }
             int faulty = seed % 2; // Peers are asked in turn, so the first one is asked.
             TestCluster cluster = TestCluster.of(seed, 4)
-                    .behaviours(faulty, Behaviour.FALSE_STATE)
+                    .behaviors(faulty, Behavior.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
             cluster.run().settleAt(2_000_000).holds();
             assertTrue(cluster.restored(3) > 0, "it was given no state: " + cluster);
             hasGivenAManifest |=
-                    cluster.behaviours().isSuspected(3, faulty, "a manifest that is not the one of checkpoint");
-            hasGivenAChunk |= cluster.behaviours().isSuspected(3, faulty, "which has the wrong digest");
-            decisions += cluster.behaviours().count(faulty, Message.Decided.class::isInstance);
+                    cluster.behaviors().isSuspected(3, faulty, "a manifest that is not the one of checkpoint");
+            hasGivenAChunk |= cluster.behaviors().isSuspected(3, faulty, "which has the wrong digest");
+            decisions += cluster.behaviors().count(faulty, Message.Decided.class::isInstance);
         }
         assertTrue(hasGivenAManifest, "no manifest was false");
         assertTrue(hasGivenAChunk, "no chunk was false");
@@ -84,17 +84,17 @@ class RecoveryScenariosTest {
     @Attack({"S6", "L15"})
     @Tag("full")
     void aFalseStatusMisleadsNoNewcomer() {
-        long behaviours = 0;
+        long behaviors = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 50))
-                    .behaviours(seed % 3, Behaviour.STALE, Behaviour.REPLAYER, Behaviour.FALSE_STATE)
+                    .behaviors(seed % 3, Behavior.STALE, Behavior.REPLAYER, Behavior.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
             cluster.run().settleAt(2_000_000).holds();
             assertTrue(cluster.restored(3) > 0, "it was given no state: " + cluster);
-            behaviours += cluster.behaviours(Behaviour.FALSE_STATE);
-            assertTrue(cluster.behaviours(Behaviour.STALE) > 0, "nobody has misreported where it stands");
+            behaviors += cluster.behaviors(Behavior.FALSE_STATE);
+            assertTrue(cluster.behaviors(Behavior.STALE) > 0, "nobody has misreported where it stands");
         }
-        assertTrue(behaviours > 0, "nobody has misreported its checkpoint");
+        assertTrue(behaviors > 0, "nobody has misreported its checkpoint");
     }
 
     /** The group decides twice as much in a status period as the log of the lagging replica holds. */
@@ -159,7 +159,7 @@ class RecoveryScenariosTest {
         for (int away = 1; away < 4; away++) {
             for (long at = 150_000; at < 260_000; at += 110_000 / TestCluster.seeds(11)) {
                 TestCluster cluster = TestCluster.of(at, 4)
-                        .behaviours(0, Behaviour.SILENT_LEADER)
+                        .behaviors(0, Behavior.SILENT_LEADER)
                         .cutOff(away, at, at + 80_000)
                         .survives();
                 assertTrue(cluster.regency(away) >= 1, () -> "the leader is the same: " + cluster);
@@ -185,14 +185,14 @@ class RecoveryScenariosTest {
     void aLeaderThatWithholdsFromALaggardBlocksNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
-                    .behaviours(0, Behaviour.WITHHOLDING)
+                    .behaviors(0, Behavior.WITHHOLDING)
                     .survives()
-                    .misbehaved(Behaviour.WITHHOLDING);
+                    .misbehaved(Behavior.WITHHOLDING);
             TestCluster.of(seed, 4)
                     .rough()
-                    .behaviours(0, Behaviour.WITHHOLDING, Behaviour.SELECTIVE)
+                    .behaviors(0, Behavior.WITHHOLDING, Behavior.SELECTIVE)
                     .survives()
-                    .misbehaved(Behaviour.WITHHOLDING, Behaviour.SELECTIVE);
+                    .misbehaved(Behavior.WITHHOLDING, Behavior.SELECTIVE);
         }
     }
 
@@ -218,11 +218,11 @@ class RecoveryScenariosTest {
         for (int seed = 0; seed < TestCluster.seeds(8) || (misplaced == 0 && seed < 8); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4)
                     .rough()
-                    .behaviours(2, Behaviour.FALSE_STATE)
+                    .behaviors(2, Behavior.FALSE_STATE)
                     .cutOff(3, 2_000, 2_000_000);
             cluster.run().settleAt(2_000_000).holds();
             assertTrue(cluster.restored(3) > 0, "it was given no state: " + cluster);
-            misplaced += cluster.behaviours()
+            misplaced += cluster.behaviors()
                     .countOfStates(
                             2,
                             message -> message instanceof TransferMessage.NewestCheckpoint newest
@@ -255,7 +255,7 @@ class RecoveryScenariosTest {
                         new Message.Status(0, Long.MAX_VALUE, true, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)));
         cluster.at(6_000, () -> cluster.say(3, new Message.Status(0, -1, true, -1, -1, -1)));
         cluster.survives();
-        assertEquals(3, cluster.behaviours().count(3, RecoveryScenariosTest::isOfTheEndOfTime));
+        assertEquals(3, cluster.behaviors().count(3, RecoveryScenariosTest::isOfTheEndOfTime));
         assertEquals(100, cluster.executedOperations(0));
     }
 

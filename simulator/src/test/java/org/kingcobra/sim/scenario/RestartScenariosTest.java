@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.testing.ShareOfTries;
@@ -87,17 +87,17 @@ class RestartScenariosTest {
     @Attack({"E8", "E9"})
     @Tag("scaled")
     void aReplicaThatLostItsDiskTakesNoFalseStateAndSuspectsNoHonestPeer() {
-        long behaviours = 0;
+        long behaviors = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             // Of seven replicas one is Byzantine, and one is amnesiac.
-            TestCluster cluster = TestCluster.of(seed, 7).behaviours(seed, Behaviour.FALSE_STATE);
+            TestCluster cluster = TestCluster.of(seed, 7).behaviors(seed, Behavior.FALSE_STATE);
             cluster.crash(6, 30_000)
                     .restart(6, 60_000, DiskOutcome.LOST_DIRECTORY)
                     .survives();
             assertTrue(cluster.hasRejoined(6), () -> "not yet a member: " + cluster);
-            behaviours += cluster.behaviours(Behaviour.FALSE_STATE);
+            behaviors += cluster.behaviors(Behavior.FALSE_STATE);
         }
-        assertTrue(behaviours > 0, "no faulty replica was asked for a state");
+        assertTrue(behaviors > 0, "no faulty replica was asked for a state");
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
@@ -43,7 +43,7 @@ class ShrinkerTest {
     private static Scenario withBoth(Scenario scenario) {
         List<Fault> faults = new ArrayList<>(scenario.plan().faults());
         faults.add(faults.size() / 3, new Fault.Crash(2, 70_000));
-        faults.add(new Fault.Byzantine(1, TimeSpan.ever(), Behaviour.EQUIVOCATOR));
+        faults.add(new Fault.Byzantine(1, TimeSpan.ever(), Behavior.EQUIVOCATOR));
         return scenario.with(new FaultPlan(faults));
     }
 

@@ -163,8 +163,8 @@ final class OperationBugs {
                                 "return record.getWitnessed(replicaId).isEmpty()",
                                 "return !record.getWitnessed(replicaId).equals(token)")),
                 bug(
-                        "founding-proof-not-verified",
-                        "a peer's proof of a founding is decoded, but not verified",
+                        "bootstrap-proof-not-verified",
+                        "a peer's proof of a bootstrap is decoded, but not verified",
                         new Edit(
                                 INTERNAL + "replica.Startup",
                                 "isVerified(shown) || shown.isValid(self.genesis(), self.signatures())",
@@ -185,7 +185,7 @@ final class OperationBugs {
                                 "true")),
                 bug(
                         "non-founder-votes-at-once",
-                        "a replica whose token is not in a founding votes there as its first incarnation",
+                        "a replica whose token is not in a bootstrap votes there as its first incarnation",
                         new Edit(
                                 INTERNAL + "replica.FirstBootPoll",
                                 "if (confirming > voters.f()) {",

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
@@ -69,7 +69,7 @@ class ConsortiumWorkloadTest {
         SimReport first = Simulation.run(scenario);
 
         assertEquals(List.of(), first.violations(), scenario::toString);
-        assertEquals(Set.of(Behaviour.EQUIVOCATOR), first.behaviours().keySet());
+        assertEquals(Set.of(Behavior.EQUIVOCATOR), first.behaviors().keySet());
         assertEquals(
                 first.trace(),
                 Simulation.run(Scenario.parse(scenario.toString())).trace());

@@ -25,7 +25,7 @@ import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.ClientMisbehaved;
 import org.kingcobra.sim.check.SimEvent.CrashInjected;
 import org.kingcobra.sim.check.SimEvent.Restarted;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -130,7 +130,7 @@ class RandomSchedulesTest {
     private void reachEverything(int schedules) {
         Marks reached = new Marks();
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
-        Set<Behaviour> behaviours = EnumSet.noneOf(Behaviour.class);
+        Set<Behavior> behaviors = EnumSet.noneOf(Behavior.class);
         List<Integer> faults = new ArrayList<>();
         int byzantine = 0;
         int pipelined = 0;
@@ -140,14 +140,14 @@ class RandomSchedulesTest {
             assertEquals(List.of(), report.violations(), scenario::toString);
             report.marks().counts().keySet().forEach(reached::reach);
             kinds.addAll(report.faults().keySet());
-            behaviours.addAll(report.behaviours().keySet());
+            behaviors.addAll(report.behaviors().keySet());
             faults.add((int)
                     report.faults().values().stream().mapToLong(Long::longValue).sum());
             byzantine += hasByzantineReplica(scenario.plan()) ? 1 : 0;
             pipelined += scenario.settings().window() > 1 ? 1 : 0;
         }
         assertEquals(EnumSet.allOf(FaultKind.class), kinds);
-        assertEquals(EnumSet.allOf(Behaviour.class), behaviours);
+        assertEquals(EnumSet.allOf(Behavior.class), behaviors);
         Marks reconfigured = reconfigure(schedules);
         Marks upgraded = upgrade(schedules);
         reached.reach(Mark.STANDBY_TOOK_OVER, takeOvers(schedules));
@@ -310,7 +310,7 @@ class RandomSchedulesTest {
     private static Scenario collusion(int replicas, int colluders) {
         List<Fault> faults = new ArrayList<>();
         for (int replicaId = 0; replicaId < colluders; replicaId++) {
-            faults.add(new Fault.Byzantine(replicaId, TimeSpan.ever(), Behaviour.COLLUSION));
+            faults.add(new Fault.Byzantine(replicaId, TimeSpan.ever(), Behavior.COLLUSION));
         }
         String calm = "v2:" + replicas + ":0:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.5.20000:2000000:";
         return Scenario.parse(calm + (colluders > new GroupSize(replicas).f() ? "beyond" : "within") + ":none")

@@ -170,14 +170,10 @@ class YearsOfBusinessIT {
         as("buyer").call(new Money.Pay(key("customer " + day), 99));
         as("buyer")
                 .call(new ExchangeRequests.PlaceOrder(
-                        "KC",
-                        LimitOrder.Side.BUY,
-                        random.nextInt(8, 13),
-                        3,
-                        LimitOrder.TimeInForce.GOOD_TILL_CANCELLED));
+                        "KC", LimitOrder.Side.BUY, random.nextInt(8, 13), 3, LimitOrder.Validity.GOOD_TILL_CANCELLED));
         as("root")
                 .call(new ExchangeRequests.PlaceOrder(
-                        "KC", LimitOrder.Side.SELL, 9, 3, LimitOrder.TimeInForce.IMMEDIATE_OR_CANCEL));
+                        "KC", LimitOrder.Side.SELL, 9, 3, LimitOrder.Validity.IMMEDIATE_OR_CANCEL));
         as("bridge")
                 .call(new FusionRequests.SubmitValues(
                         "hall",

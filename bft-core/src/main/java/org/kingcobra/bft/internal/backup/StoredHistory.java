@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.LogSalvage;
+import org.kingcobra.bft.internal.log.QuarantineFolder;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
-import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -82,7 +82,7 @@ record StoredHistory(
     /** The candidates that a folder with a log offers: one for each snapshot, and one from the genesis. */
     static List<StoredHistory> inFolder(Path folder, Optional<GroupRecord> known) {
         ReadOnlyStorage files = new ReadOnlyStorage(folder);
-        ReadOnlyStorage replica = new ReadOnlyStorage(SetAsideFolder.replicaOf(folder));
+        ReadOnlyStorage replica = new ReadOnlyStorage(QuarantineFolder.replicaOf(folder));
         LogSalvage log = new LogSalvage(files);
         List<GroupRecord> groups = new ArrayList<>();
         GroupRecord.fromFile(replica.read(GroupRecord.FILE)).ifPresent(groups::add);

@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
-import org.kingcobra.bft.service.ChangeSetting.InForce;
+import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 
 /** Offers the {@link StorageLimit} as a group setting, through the same two requests as a service offers its settings. */
 final class CoreSettings implements RequestTarget {
@@ -51,7 +51,7 @@ final class CoreSettings implements RequestTarget {
     @Override
     public void describe(ApiSchema.Builder schema) {
         if (hasAuthority && hasLimit()) {
-            schema.add(COMMAND, entry(ApiSchema.Kind.COMMAND, ChangeSetting.class, InForce.class));
+            schema.add(COMMAND, entry(ApiSchema.Kind.COMMAND, ChangeSetting.class, ActiveSetting.class));
             schema.add(
                     QUERY, entry(ApiSchema.Kind.QUERY, ChangeSetting.ListSettings.class, ChangeSetting.Settings.class));
         }
@@ -70,7 +70,7 @@ final class CoreSettings implements RequestTarget {
             return context.propose(request.encode());
         }
         limit.raiseTo(mebibytesOf(request));
-        return Reply.done(RecordCodec.of(InForce.class).encode(current()));
+        return Reply.done(RecordCodec.of(ActiveSetting.class).encode(current()));
     }
 
     @Override
@@ -85,8 +85,8 @@ final class CoreSettings implements RequestTarget {
                 RecordCodec.of(ChangeSetting.Settings.class).encode(new ChangeSetting.Settings(List.of(current()))));
     }
 
-    private InForce current() {
-        return new InForce(CoreState.NAME, STORED_MEBIBYTES_MAX, Long.toString(limit.bytesMax() >> 20));
+    private ActiveSetting current() {
+        return new ActiveSetting(CoreState.NAME, STORED_MEBIBYTES_MAX, Long.toString(limit.bytesMax() >> 20));
     }
 
     @Override

@@ -16,9 +16,9 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.internal.wire.ActiveServiceState;
+import org.kingcobra.bft.internal.wire.ActiveServicesState;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
-import org.kingcobra.bft.internal.wire.ServiceInForceState;
-import org.kingcobra.bft.internal.wire.ServicesInForceState;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
@@ -52,7 +52,7 @@ public final class ServiceVersions {
     /** The active services, by tag. They are not recorded until a quorum has announced the group's first services. */
     public record Table(boolean isRecorded, ImmutableSortedMap<Integer, ActiveService> byTag) {
         public static final Table NONE = new Table(false, ImmutableSortedMap.of());
-        static final Codec<Table> CODEC = Codec.message(ServicesInForceState.parser(), Table::encode, Table::decode);
+        static final Codec<Table> CODEC = Codec.message(ActiveServicesState.parser(), Table::encode, Table::decode);
 
         public Table with(ServiceRange service, long since) {
             TreeMap<Integer, ActiveService> changed = new TreeMap<>(byTag);
@@ -69,19 +69,18 @@ public final class ServiceVersions {
             return find(tag).map(ActiveService::version).orElse(0);
         }
 
-        private ServicesInForceState encode() {
-            ServicesInForceState.Builder state =
-                    ServicesInForceState.newBuilder().setIsRecorded(isRecorded);
+        private ActiveServicesState encode() {
+            ActiveServicesState.Builder state = ActiveServicesState.newBuilder().setIsRecorded(isRecorded);
             byTag.values()
-                    .forEach(each -> state.addServices(ServiceInForceState.newBuilder()
+                    .forEach(each -> state.addServices(ActiveServiceState.newBuilder()
                             .setService(each.service().encode())
                             .setSince(each.since())));
             return state.build();
         }
 
-        private static Table decode(ServicesInForceState state) {
+        private static Table decode(ActiveServicesState state) {
             Table table = new Table(state.getIsRecorded(), ImmutableSortedMap.of());
-            for (ServiceInForceState each : state.getServicesList()) {
+            for (ActiveServiceState each : state.getServicesList()) {
                 table = table.with(ServiceRange.decode(each.getService()), each.getSince());
             }
             return table;

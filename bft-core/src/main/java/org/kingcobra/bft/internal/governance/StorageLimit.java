@@ -33,7 +33,7 @@ public final class StorageLimit {
     /** The names of its collections. */
     public static final ImmutableSet<String> COLLECTIONS = ImmutableSet.of("storage-limit", "storable");
 
-    private final ExecutionLimits founding;
+    private final ExecutionLimits initial;
     private final Configurations configurations;
     private final Predicate<ClientId> isDistrusted;
 
@@ -45,10 +45,10 @@ public final class StorageLimit {
     /** @param isDistrusted whether a replica's key is convicted or suspended */
     public StorageLimit(
             StateSpace space,
-            ExecutionLimits founding,
+            ExecutionLimits initial,
             Configurations configurations,
             Predicate<ClientId> isDistrusted) {
-        this.founding = founding;
+        this.initial = initial;
         this.configurations = configurations;
         this.isDistrusted = isDistrusted;
         raisedBytes = space.cell("storage-limit", Codec.LONG, 0L);
@@ -57,12 +57,12 @@ public final class StorageLimit {
 
     /** The current limit; {@link Long#MAX_VALUE} in a group that has none. */
     public long bytesMax() {
-        return Math.max(founding.storedBytesMax(), raisedBytes.get());
+        return Math.max(initial.storedBytesMax(), raisedBytes.get());
     }
 
     /** The group's rules with the current limit. */
     public ExecutionLimits limits() {
-        return founding.withStoredBytesMax(bytesMax());
+        return initial.withStoredBytesMax(bytesMax());
     }
 
     /** The highest limit that a replica has announced it can hold; 0 if it has announced none. */
@@ -96,7 +96,7 @@ public final class StorageLimit {
                         .flatMap(Optional::stream)
                         .allMatch(key -> storableMebibytes(key) == 0 || isDistrusted.test(key));
         if (!isHeld && mebibytes > current) {
-            long heapBytes = founding.withStoredBytesMax(mebibytes << 20).heapBytes();
+            long heapBytes = initial.withStoredBytesMax(mebibytes << 20).heapBytes();
             throw new RefusedException(
                     CoreStatus.REFUSED,
                     CoreReason.HEAP_TOO_SMALL.with(

@@ -9,7 +9,7 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 
-/** The chain head after a batch. It covers every envelope, answer and event since the group's founding. */
+/** The chain head after a batch. It covers every envelope, answer and event since the group's bootstrap. */
 public record ChainPoint(long sequence, Digest head) {
     /** The point before a group's first batch. */
     static ChainPoint startOf(GroupConfig group) {

@@ -127,7 +127,7 @@ final class HistoryProof {
             folders.addAll(HistoryFolder.allIn(parent, id));
         }
         folders.removeIf(
-                folder -> folder.historyId().equals(Membership.FOUNDING)); // Its decision is about no real batch.
+                folder -> folder.historyId().equals(Membership.BOOTSTRAP)); // Its decision is about no real batch.
         group.historyId()
                 .ifPresent(
                         only -> folders.removeIf(folder -> !folder.historyId().equals(only)));

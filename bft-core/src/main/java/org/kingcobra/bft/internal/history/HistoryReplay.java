@@ -31,7 +31,7 @@ import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.history.BatchRangeIndex.Piece;
 import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -41,8 +41,8 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
 
 /**
- * The second verdict of an audit: what a release makes of a {@link CertifiedHistory}, from the founding or from a backup on.
- * It holds two files at a time: other threads verify the callers' signatures in the next one.
+ * The second verdict of an audit: what a release makes of a {@link CertifiedHistory}, from the bootstrap or from a
+ * backup on. It holds two files at a time: other threads verify the callers' signatures in the next one.
  */
 public final class HistoryReplay {
     /** Stands for the last batch that the files prove. */
@@ -117,7 +117,7 @@ public final class HistoryReplay {
     /**
      * Executes a history.
      *
-     * @param start the state before its first batch; empty for the founding
+     * @param start the state before its first batch; empty for the bootstrap
      * @throws DiffersException if the services give other results
      * @throws HistoryException if a caller has not signed its command
      */
@@ -175,7 +175,7 @@ public final class HistoryReplay {
             return requireNonNull(Uninterruptibles.getUninterruptibly(task));
         } catch (ExecutionException e) {
             Throwable cause = requireNonNull(e.getCause());
-            if (cause instanceof UnfitServicesException || cause instanceof MalformedStateException) {
+            if (cause instanceof IncompatibleServicesException || cause instanceof MalformedStateException) {
                 throw new DiffersException(
                         "the given services do not fit the history. A replica with them would report: "
                                 + cause.getMessage());

@@ -98,12 +98,12 @@ public final class ReadOnlyStorage implements Storage {
     }
 
     @Override
-    public Outcome setAside(String reason, long lastSequence) {
+    public Outcome quarantineFiles(String reason, long lastSequence) {
         return Outcome.FAILED;
     }
 
     @Override
-    public void discardSetAside(long sequence) {
+    public void discardQuarantined(long sequence) {
         // A reader changes no file.
     }
 }

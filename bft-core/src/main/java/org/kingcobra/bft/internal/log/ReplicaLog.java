@@ -486,7 +486,7 @@ public final class ReplicaLog {
         if (!arrived.isEmpty()) {
             dropOldSnapshots();
             snapshots.synced(syncedSnapshots.lastKey());
-            storage.discardSetAside(syncedSnapshots.lastKey());
+            storage.discardQuarantined(syncedSnapshots.lastKey());
         }
     }
 

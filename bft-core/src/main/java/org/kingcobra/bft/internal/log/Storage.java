@@ -82,10 +82,12 @@ public interface Storage {
      * @param lastSequence the highest batch that the files know of; {@link Long#MAX_VALUE} if nothing can replace them
      * @return {@link Outcome#NO_SPACE} if nothing was moved
      */
-    Outcome setAside(String reason, long lastSequence);
+    Outcome quarantineFiles(String reason, long lastSequence);
 
-    /** The state after this batch is on disk. Files that were set aside and know of no later batch may be deleted now. */
-    void discardSetAside(long sequence);
+    /**
+     * The state after this batch is on disk. Files that were quarantined and know of no later batch may be deleted now.
+     */
+    void discardQuarantined(long sequence);
 
     /** The files so far may hold erased data, so no later file may take over their bytes. */
     default void reuseNoPresentFile() {}

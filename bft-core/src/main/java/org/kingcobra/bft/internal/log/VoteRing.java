@@ -82,7 +82,7 @@ public final class VoteRing {
         trim(); // A crash may have brought deleted files back.
     }
 
-    /** Whether a file belongs to the ring. Such files stay where they are when a log is set aside. */
+    /** Whether a file belongs to the ring. Such files stay where they are when a log is quarantined. */
     public static boolean holds(String file) {
         return file.startsWith(LogFiles.VOTES) || file.startsWith(LogFiles.DIVERGED);
     }

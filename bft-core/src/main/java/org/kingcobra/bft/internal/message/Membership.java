@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.Identity;
  */
 public final class Membership {
     /** The id that votes cover while the replicas agree on a history. Each first start uses it, so such votes are no evidence. */
-    public static final Digest FOUNDING = Digest.ZERO;
+    public static final Digest BOOTSTRAP = Digest.ZERO;
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra order 1");
 

@@ -296,7 +296,7 @@ public final class MessageCodec {
             ByteString historyId = BoundedProtoParser.parse(EvidenceProto.getDefaultInstance(), evidence)
                     .getHistory();
             return Optional.of(historyId.isEmpty() ? group : new Digest(historyId))
-                    .filter(named -> !named.equals(Membership.FOUNDING));
+                    .filter(named -> !named.equals(Membership.BOOTSTRAP));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }

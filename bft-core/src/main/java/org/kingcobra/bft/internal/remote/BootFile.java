@@ -12,8 +12,8 @@ import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.LogSalvage;
+import org.kingcobra.bft.internal.log.QuarantineFolder;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
-import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.replica.BootRecords;
 import org.kingcobra.bft.internal.replica.Startup;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
@@ -64,7 +64,7 @@ final class BootFile implements AutoCloseable {
                 stored,
                 wasDamaged
                         || GroupFolder.hasLog(data)
-                        || !SetAsideFolder.in(data).isEmpty(),
+                        || !QuarantineFolder.in(data).isEmpty(),
                 logs.stream().filter(this::isOwn).map(LogOwner::historyId).findFirst());
         record = BootRecords.atStart(self, folder, Identities.nonce()).toBuilder()
                 .setOwner(owner)

@@ -218,7 +218,7 @@ public final class LinkCodec {
                 .setName(service.name())
                 .setOldestVersion(service.oldestVersion())
                 .setNewestVersion(service.newestVersion())
-                .setVersionInForce(service.activeVersion())
+                .setActiveVersion(service.activeVersion())
                 .setSince(service.sinceSequence())
                 .addAllAwaitedVoters(service.awaitedVoters())
                 .build();
@@ -230,7 +230,7 @@ public final class LinkCodec {
                 service.getName(),
                 service.getOldestVersion(),
                 service.getNewestVersion(),
-                service.getVersionInForce(),
+                service.getActiveVersion(),
                 service.getSince(),
                 service.getAwaitedVotersList());
     }

@@ -15,7 +15,10 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file {@code boots/releases}, which holds a replica's {@link ReleaseHistory}. It stays when the log is set aside. */
+/**
+ * The file {@code boots/releases}, which holds a replica's {@link ReleaseHistory}. It stays when the log is
+ * quarantined.
+ */
 final class ReleaseFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseFile.class);
 

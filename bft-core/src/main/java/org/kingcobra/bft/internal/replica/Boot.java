@@ -7,16 +7,16 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.governance.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.LogSalvage;
+import org.kingcobra.bft.internal.log.QuarantineFolder;
 import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.log.RecoveryResult.Cut;
 import org.kingcobra.bft.internal.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
-import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -46,7 +46,7 @@ public record Boot(
         List<String> repairs) {
 
     /**
-     * Reads the storage. If votes may be missing from it, its files are set aside and a new incarnation begins. The
+     * Reads the storage. If votes may be missing from it, its files are quarantined and a new incarnation begins. The
      * result is empty while the disk is too full for that.
      *
      * @param nonce the nonce of the incarnation that begins if earlier votes may be lost
@@ -90,18 +90,18 @@ public record Boot(
      */
     public record Amnesia(Digest nonce, String reason) {}
 
-    /** Sets the files aside, and begins a new incarnation. The result is empty while the disk is too full for that. */
+    /** Quarantines the files, and begins a new incarnation. The result is empty while the disk is too full for that. */
     public static Optional<Boot> amnesiac(
             Storage storage, LogSettings settings, Durability durability, ReplicaConfig config, Amnesia amnesia) {
         boolean hasLog = durability != Durability.MEMORY && LogSalvage.hasLog(storage);
         if (hasLog
-                && storage.setAside(amnesia.reason(), new LogSalvage(storage).lastSequence(settings.owner()))
+                && storage.quarantineFiles(amnesia.reason(), new LogSalvage(storage).lastSequence(settings.owner()))
                         != Storage.Outcome.WRITTEN) {
             return Optional.empty();
         }
         List<String> repairs = hasLog
                 ? List.of("cannot trust its files, because " + amnesia.reason() + ". It has moved them to the folder "
-                        + SetAsideFolder.NAME
+                        + QuarantineFolder.NAME
                         + ", and asks its peers for the state. If 'kingcobra status' says that too few"
                         + " replicas vote, run 'kingcobra recover'")
                 : List.of();
@@ -214,8 +214,9 @@ public record Boot(
         try {
             executor.restore(stored.state());
         } catch (MalformedStateException e) {
-            throw new GroupStartException(unfit(stored, "they cannot restore it (" + e.getMessage() + ")"), e);
-        } catch (UnfitServicesException e) {
+            throw new GroupStartException(
+                    incompatibility(stored, "they cannot restore it (" + e.getMessage() + ")"), e);
+        } catch (IncompatibleServicesException e) {
             throw new GroupStartException(String.valueOf(e.getMessage()), e);
         }
         boolean isProven = executor.sequence() == checkpoint.sequence()
@@ -229,12 +230,12 @@ public record Boot(
             return Optional.empty();
         }
         Snapshot snapshot = CheckpointStates.ofRestored(executor, checkpoint, chunkBytes)
-                .orElseThrow(() -> new GroupStartException(
-                        unfit(stored, "after restoring it, they fail to write it again or write different bytes")));
+                .orElseThrow(() -> new GroupStartException(incompatibility(
+                        stored, "after restoring it, they fail to write it again or write different bytes")));
         return Optional.of(new Restored(executor, snapshot));
     }
 
-    private static String unfit(RecoveryResult.Snapshot stored, String problem) {
+    private static String incompatibility(RecoveryResult.Snapshot stored, String problem) {
         return "the services are incompatible with the intact snapshot of batch " + stored.sequence() + ": " + problem
                 + ". Nothing is lost: fix the service, or start the version that wrote the snapshot";
     }

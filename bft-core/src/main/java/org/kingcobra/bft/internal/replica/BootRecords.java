@@ -16,7 +16,7 @@ public final class BootRecords {
      * The contents of a folder of this replica.
      *
      * @param record empty if the folder has none, or a damaged one
-     * @param wasUsed whether it has a damaged record, a log, or files that were set aside
+     * @param wasUsed whether it has a damaged record, a log, or files that were quarantined
      * @param loggedHistoryId the history that its log names. It is needed only if the record names none
      */
     public record Folder(Optional<BootRecord> record, boolean wasUsed, Optional<Digest> loggedHistoryId) {}
@@ -57,13 +57,13 @@ public final class BootRecords {
                                 + ". The folder was not changed: use the correct folder, or move this one away"));
     }
 
-    /** The history that the folder belongs to; empty until the replica has founded or joined one. */
+    /** The history that the folder belongs to; empty until the replica has bootstrapped or joined one. */
     public static Optional<Digest> historyId(BootRecord record) {
         return record.getHistory().isEmpty() ? Optional.empty() : Optional.of(new Digest(record.getHistory()));
     }
 
     /** How that history began, if the replica has seen the proof. */
-    public static Optional<FoundingProof> proof(BootRecord record) {
-        return record.hasFounding() ? FoundingProof.decode(record.getFounding()) : Optional.empty();
+    public static Optional<BootstrapProof> proof(BootRecord record) {
+        return record.hasBootstrap() ? BootstrapProof.decode(record.getBootstrap()) : Optional.empty();
     }
 }

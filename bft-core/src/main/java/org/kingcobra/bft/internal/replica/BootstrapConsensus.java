@@ -30,7 +30,7 @@ import org.kingcobra.bft.model.Identity;
  * class is deterministic and not thread-safe.
  */
 final class BootstrapConsensus {
-    /** The effects of the founding. */
+    /** The effects of the bootstrap. */
     interface Io {
         /** Sends a message to one other replica. It may get lost. */
         void send(int to, Message message);
@@ -45,7 +45,7 @@ final class BootstrapConsensus {
     private final OrderingReplica order;
     private final Io io;
     private final SortedMap<Integer, ByteString> tokens = new TreeMap<>();
-    private Optional<FoundingProof> proof = Optional.empty();
+    private Optional<BootstrapProof> proof = Optional.empty();
 
     /**
      * @param timers the group's settings, of which the timeouts are used
@@ -63,14 +63,14 @@ final class BootstrapConsensus {
         this.signatures = signatures;
         this.io = io;
         this.order = new OrderingReplica(
-                new OrderingReplica.Replica(FoundingProof.founders(genesis, signatures), id, identity),
+                new OrderingReplica.Replica(BootstrapProof.founders(genesis, signatures), id, identity),
                 timers.withWindow(1),
                 new TokenValidation(),
                 new Incarnation(
                         Digest.ZERO, Roster.genesis(genesis.size().n()), Optional.empty(), Optional.empty(), records));
     }
 
-    /** On a replica's token, this one's included: keep it. On the Q-th: request that they found the history. */
+    /** On a replica's token, this one's included: keep it. On the Q-th: request that they bootstrap the history. */
     void token(int replica, ByteString token, long nowMicros) {
         int quorum = genesis.size().quorum();
         if (tokens.size() < quorum
@@ -78,7 +78,7 @@ final class BootstrapConsensus {
                 && BootToken.isSigned(token, genesis, genesis.replicas().get(replica), signatures)) {
             tokens.put(replica, token);
             if (tokens.size() == quorum) {
-                var unused = order.submit(FoundingProof.join(tokens), nowMicros);
+                var unused = order.submit(BootstrapProof.join(tokens), nowMicros);
             }
         }
     }
@@ -100,13 +100,13 @@ final class BootstrapConsensus {
                     .forEach(peer -> io.send(peer, broadcast.message()));
         } else if (effect instanceof Effect.Deliver decided
                 && decided.decision().sequence() == 1) {
-            proof = Optional.of(new FoundingProof(
+            proof = Optional.of(new BootstrapProof(
                     decided.decision(), decided.batch().envelopes().get(0)));
         }
     }
 
     /** Empty until this replica has seen the decision. */
-    Optional<FoundingProof> proof() {
+    Optional<BootstrapProof> proof() {
         return proof;
     }
 
@@ -115,7 +115,7 @@ final class BootstrapConsensus {
         @Override
         public Verdict judge(Batch batch, long sequence) {
             return batch.envelopes().size() == 1
-                            && FoundingProof.areTokens(batch.envelopes().get(0), genesis, signatures)
+                            && BootstrapProof.areTokens(batch.envelopes().get(0), genesis, signatures)
                     ? Verdict.VALID
                     : Verdict.INVALID;
         }
@@ -132,7 +132,7 @@ final class BootstrapConsensus {
 
         @Override
         public Applicant admits(ByteString envelope, Digest digest) {
-            return FoundingProof.areTokens(envelope, genesis, signatures)
+            return BootstrapProof.areTokens(envelope, genesis, signatures)
                     ? Applicant.of(genesis.replicas().get(id))
                     : Applicant.refused("expected the tokens of a quorum");
         }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.transfer.Snapshot;
@@ -118,7 +118,7 @@ final class CheckpointStates {
             fresh.restore(state.state());
             return fresh;
         } catch (MalformedStateException e) {
-            throw new UnfitServicesException(
+            throw new IncompatibleServicesException(
                     "its services cannot restore the state that a quorum has signed for batch " + state.sequence()
                             + " (" + e.getMessage()
                             + "). Its files are kept: start it with the release that the other replicas run",

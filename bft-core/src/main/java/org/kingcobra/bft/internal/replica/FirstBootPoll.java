@@ -96,18 +96,18 @@ final class FirstBootPoll {
 
     /**
      * Whether a confirmed boot is also the first in this history. Peers that have all lost their folders confirm any
-     * token, and a faulty one may have kept the founding of their earlier history.
+     * token, and a faulty one may have kept the bootstrap of their earlier history.
      *
-     * <p>A founder, whose token is in the founding, knows the answer by that token. Another replica needs f+1 founders that
-     * still have the tokens of the founding and confirm its own. One of them is correct, and has its records since the
-     * history began. The result is {@code PENDING} while that many may still answer.
+     * <p>A founder, whose token is in the bootstrap, knows the answer by that token. Another replica needs f+1 founders
+     * that still have the tokens of the bootstrap and confirm its own. One of them is correct, and has its records
+     * since the history began. The result is {@code PENDING} while that many may still answer.
      *
      * @param present the token that each peer has sent last
      */
-    Verdict verdictIn(FoundingProof proof, int replicaId, Map<Integer, ByteString> present) {
-        Optional<ByteString> founded = proof.token(replicaId);
-        if (founded.isPresent()) {
-            return founded.get().equals(token) ? Verdict.FIRST : Verdict.LATER;
+    Verdict verdictIn(BootstrapProof proof, int replicaId, Map<Integer, ByteString> present) {
+        Optional<ByteString> bootstrapped = proof.token(replicaId);
+        if (bootstrapped.isPresent()) {
+            return bootstrapped.get().equals(token) ? Verdict.FIRST : Verdict.LATER;
         }
         int confirming = 0;
         int possible = voters.quorum();

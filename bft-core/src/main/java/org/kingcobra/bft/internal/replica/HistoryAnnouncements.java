@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.Digest;
  */
 final class HistoryAnnouncements {
     /** @param proof only a valid one, of that history */
-    record Announcement(Digest historyId, Optional<FoundingProof> proof) {}
+    record Announcement(Digest historyId, Optional<BootstrapProof> proof) {}
 
     /** Learns that a peer has begun to announce another history. */
     @FunctionalInterface
@@ -76,11 +76,11 @@ final class HistoryAnnouncements {
         return announced.values().stream().flatMap(Optional::stream);
     }
 
-    boolean holds(FoundingProof proof) {
+    boolean holds(BootstrapProof proof) {
         return all().anyMatch(announcement -> announcement.proof.equals(Optional.of(proof)));
     }
 
-    Optional<FoundingProof> proofOf(Digest historyId) {
+    Optional<BootstrapProof> proofOf(Digest historyId) {
         return all().filter(announcement -> announcement.historyId.equals(historyId))
                 .flatMap(announcement -> announcement.proof.stream())
                 .findFirst();
@@ -117,8 +117,8 @@ final class HistoryAnnouncements {
 
     /**
      * The reason why this replica must stop, if any: more voters than its history can spare are in another one, which a
-     * quorum has founded. Neither is enough alone. A faulty peer may keep the proof of a history that the operator has
-     * long given up.
+     * quorum has bootstrapped. Neither is enough alone. A faulty peer may keep the proof of a history that the operator
+     * has long given up.
      */
     Optional<String> reasonToStop(Digest historyId, Configuration group) {
         return all().filter(other -> !other.historyId.equals(historyId) && other.proof.isPresent())

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.Split;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
@@ -78,7 +78,8 @@ final class ReplayDivergenceCheck {
      * Logs or compares a batch's answers, before they are sent. A record that began at another chain head is ignored.
      * It comes from a run that had diverged, and whose state was replaced since.
      *
-     * @throws UnfitServicesException if an earlier run answered the same batch differently, or with other writes or work
+     * @throws IncompatibleServicesException if an earlier run answered the same batch differently, or with other writes
+     *     or work
      */
     void add(Digest previousHead, BatchOutcome execution, Supplier<List<ServiceStatus>> services) {
         long sequence = execution.sequence();
@@ -89,7 +90,7 @@ final class ReplayDivergenceCheck {
         if (before == null || !before.previousHead().equals(previousHead)) {
             barrier.append(now);
         } else if (!before.equals(now)) {
-            throw new UnfitServicesException(
+            throw new IncompatibleServicesException(
                     "this release does not reproduce earlier results: in the replay of batch " + sequence
                             + ", its services " + difference(before, execution)
                             + ". They have changed without a new version, or are not deterministic. Its files are"

@@ -529,7 +529,7 @@ public final class ReplicaNode {
 
     /**
      * Whether this replica is about to replay its log, which needs no peer. A replay that differs throws {@link
-     * org.kingcobra.bft.internal.execution.UnfitServicesException}.
+     * org.kingcobra.bft.internal.execution.IncompatibleServicesException}.
      */
     public boolean isReplaying() {
         return barrier.isStarting() && !barrier.isStuck() && answers.hasUnreplayed();

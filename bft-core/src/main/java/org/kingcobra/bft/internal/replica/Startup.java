@@ -50,7 +50,7 @@ public final class Startup {
     /**
      * The facts that a start does not change.
      *
-     * @param timers the group's settings, whose timeouts the founding uses
+     * @param timers the group's settings, whose timeouts the bootstrap uses
      * @param graceMicros how long a start waits for a peer that neither answers nor refuses connections
      * @param namedHistoryId the history that {@code group.yaml} names
      */
@@ -106,8 +106,8 @@ public final class Startup {
 
         void beginOrdering();
 
-        /** Sets the files aside because they lack this vote, and starts the replica as a new incarnation. */
-        void setAside(Certificate vote);
+        /** Quarantines the files because they lack this vote, and starts the replica as a new incarnation. */
+        void quarantineFiles(Certificate vote);
 
         /** Stops the replica, and keeps its files. The reason is a clause that can follow "because". */
         void stop(String reason);
@@ -135,7 +135,7 @@ public final class Startup {
     private final Set<Integer> linked = new TreeSet<>();
     private final Set<Integer> unanswered = new TreeSet<>();
     private BootRecord record;
-    private Optional<BootstrapConsensus> founding = Optional.empty();
+    private Optional<BootstrapConsensus> bootstrap = Optional.empty();
 
     /** The time of the first event. The grace period begins there, and so after the replay of the log. */
     private OptionalLong beganMicros = OptionalLong.empty();
@@ -195,7 +195,7 @@ public final class Startup {
         }
         unanswered.add(peer);
         answerTokens();
-        founding.ifPresent(running -> {
+        bootstrap.ifPresent(running -> {
             running.token(peer, token, nowMicros);
             running.handle(new Event.Linked(peer), nowMicros);
         });
@@ -229,24 +229,26 @@ public final class Startup {
         Optional<Digest> named = Optional.of(frame.getHistory())
                 .filter(bytes -> bytes.size() == Digest.BYTES)
                 .map(Digest::new);
-        Optional<FoundingProof> proof = FoundingProof.decode(frame.getFounding())
+        Optional<BootstrapProof> proof = BootstrapProof.decode(frame.getBootstrap())
                 .filter(shown -> named.equals(Optional.of(shown.historyId())))
                 .filter(shown -> isVerified(shown) || shown.isValid(self.genesis(), self.signatures()));
-        if (frame.hasFounding() && proof.isEmpty()) {
+        if (frame.hasBootstrap() && proof.isEmpty()) {
             io.reportRefused(peer, Refusal.INVALID_PROOF);
         }
         announcements.put(peer, named.map(historyId -> new Announcement(historyId, proof)));
         advance(nowMicros);
     }
 
-    private boolean isVerified(FoundingProof proof) {
+    private boolean isVerified(BootstrapProof proof) {
         return BootRecords.proof(record).equals(Optional.of(proof)) || announcements.holds(proof);
     }
 
-    /** A message of the founding. It counts only from a voter of the genesis, and only while this replica founds. */
-    public void onFounding(int peer, ByteString bytes, long nowMicros) {
-        if (founding.isPresent() && peer < self.genesis().size().n()) {
-            BootstrapConsensus running = founding.get();
+    /**
+     * A message of the bootstrap. It counts only from a voter of the genesis, and only while this replica bootstraps.
+     */
+    public void onBootstrap(int peer, ByteString bytes, long nowMicros) {
+        if (bootstrap.isPresent() && peer < self.genesis().size().n()) {
+            BootstrapConsensus running = bootstrap.get();
             MessageCodec.decode(bytes)
                     .ifPresentOrElse(
                             message -> running.handle(new Event.Received(peer, message), nowMicros),
@@ -258,7 +260,7 @@ public final class Startup {
     /** Time has passed. The shell calls this many times in a leader timeout. */
     public void onTick(long nowMicros) {
         answerTokens();
-        founding.ifPresent(running -> running.handle(new Event.Tick(), nowMicros));
+        bootstrap.ifPresent(running -> running.handle(new Event.Tick(), nowMicros));
         advance(nowMicros);
     }
 
@@ -301,14 +303,15 @@ public final class Startup {
             store(record.toBuilder().setVerdict(verdict).build());
         }
         if (verdict == Verdict.LATER) {
-            founding = Optional.empty();
+            bootstrap = Optional.empty();
             io.reportLaterBoot();
         }
     }
 
     /**
-     * Joins the history that the peers announce. If they announce none, a first boot founds one with them. A history
-     * with at most f announcers waits for the other peers, because a faulty one may keep the proof of an abandoned history.
+     * Joins the history that the peers announce. If they announce none, a first boot bootstraps one with them. A
+     * history with at most f announcers waits for the other peers, because a faulty one may keep the proof of an
+     * abandoned history.
      */
     private void findHistory(Configuration group, boolean hasWaited, long nowMicros) {
         Optional<Announcement> chosen = announcements.choose(group);
@@ -319,18 +322,18 @@ public final class Startup {
                 .ifPresent(this::join);
     }
 
-    private Optional<FoundingProof> found(long nowMicros) {
-        if (founding.isEmpty()) {
-            List<LogRecord> votes = record.getFoundingLogList().stream()
+    private Optional<BootstrapProof> found(long nowMicros) {
+        if (bootstrap.isEmpty()) {
+            List<LogRecord> votes = record.getBootstrapLogList().stream()
                     .flatMap(entry -> LogRecordCodec.decode(entry).stream())
                     .toList();
             BootstrapConsensus begun = new BootstrapConsensus(
-                    self.genesis(), self.identity(), self.timers(), votes, self.signatures(), new FoundingIo());
-            founding = Optional.of(begun);
+                    self.genesis(), self.identity(), self.timers(), votes, self.signatures(), new BootstrapIo());
+            bootstrap = Optional.of(begun);
             tokens.forEach((replica, token) -> begun.token(replica, token, nowMicros));
             begun.handle(new Event.Tick(), nowMicros);
         }
-        return founding.get().proof();
+        return bootstrap.get().proof();
     }
 
     /** A first boot enters a history as a first incarnation only if no other folder can have voted in it. */
@@ -349,13 +352,13 @@ public final class Startup {
 
     /** Binds the folder to a history. The record comes last, so a crash in between leaves the choice open. */
     private void enter(Announcement chosen, Verdict verdict) {
-        founding = Optional.empty();
+        bootstrap = Optional.empty();
         io.setFirstBoot(verdict == Verdict.FIRST);
         BootRecord.Builder entered = record.toBuilder()
                 .setHistory(chosen.historyId().bytes())
                 .setVerdict(verdict)
-                .clearFoundingLog();
-        chosen.proof().ifPresent(proof -> entered.setFounding(proof.encode()));
+                .clearBootstrapLog();
+        chosen.proof().ifPresent(proof -> entered.setBootstrap(proof.encode()));
         store(entered.build());
         start();
         linked.forEach(peer -> io.announce(peer, announcement()));
@@ -369,14 +372,14 @@ public final class Startup {
 
     /**
      * The rules for a replica that has a history, in this order. Adopt the proof of that history. Stop beside another
-     * history. Set outdated files aside. Begin to order once the peers have had their opportunity to object.
+     * history. Quarantine outdated files. Begin to order once the peers have had their opportunity to object.
      */
     private void watchHistory(Digest own, Configuration group, boolean hasWaited) {
-        if (!record.hasFounding()) {
+        if (!record.hasBootstrap()) {
             announcements
                     .proofOf(own)
                     .ifPresent(proof -> tryStore(
-                            record.toBuilder().setFounding(proof.encode()).build()));
+                            record.toBuilder().setBootstrap(proof.encode()).build()));
         }
         Optional<String> reason = announcements.reasonToStop(own, group);
         if (reason.isPresent()) {
@@ -387,7 +390,7 @@ public final class Startup {
         while (!shownVotes.isEmpty()) {
             Certificate vote = shownVotes.pollFirstEntry().getValue();
             if (io.hasForgotten(vote)) {
-                io.setAside(vote);
+                io.quarantineFiles(vote);
             }
         }
         if (hasWaited && !isOrdering) {
@@ -417,7 +420,7 @@ public final class Startup {
     /** This replica's history, and its proof. */
     public LinkHistory announcement() {
         LinkHistory.Builder own = LinkHistory.newBuilder().setHistory(record.getHistory());
-        return (record.hasFounding() ? own.setFounding(record.getFounding()) : own).build();
+        return (record.hasBootstrap() ? own.setBootstrap(record.getBootstrap()) : own).build();
     }
 
     /** The peers whose last announcement named another history. The replica exchanges no message with them. */
@@ -430,17 +433,17 @@ public final class Startup {
         return announcements.isOutnumbered(io.configuration());
     }
 
-    /** A vote of the founding is on disk before it is sent. */
-    private final class FoundingIo implements BootstrapConsensus.Io {
+    /** A vote of the bootstrap is on disk before it is sent. */
+    private final class BootstrapIo implements BootstrapConsensus.Io {
         @Override
         public void send(int to, Message message) {
-            io.send(to, FrameKind.FOUNDING, MessageCodec.encode(message, FormatVersion.V1));
+            io.send(to, FrameKind.BOOTSTRAP, MessageCodec.encode(message, FormatVersion.V1));
         }
 
         @Override
         public void log(LogRecord entry) {
             store(record.toBuilder()
-                    .addFoundingLog(LogRecordCodec.encode(entry, FormatVersion.V1))
+                    .addBootstrapLog(LogRecordCodec.encode(entry, FormatVersion.V1))
                     .build());
         }
     }

@@ -34,7 +34,7 @@ import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.LogSalvage;
-import org.kingcobra.bft.internal.log.SetAsideFolder;
+import org.kingcobra.bft.internal.log.QuarantineFolder;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -242,7 +242,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
             throws IOException, KeyFileException {
         for (int replicaId = 0; replicaId < identities.size(); replicaId++) {
             Path replica = replica(folder, replicaId);
-            if (hasLog(replica) || !SetAsideFolder.in(replica).isEmpty()) {
+            if (hasLog(replica) || !QuarantineFolder.in(replica).isEmpty()) {
                 throw new GroupStartException("the file " + GENESIS + " is missing beside " + replica
                         + ", which was in use: restore it, or choose another folder");
             }

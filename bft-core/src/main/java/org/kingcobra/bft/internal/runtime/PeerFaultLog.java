@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica's record of its peers' misbehaviour: proofs, and reasons for refused messages. No peer can flood the log.
+ * One replica's record of its peers' misbehavior: proofs, and reasons for refused messages. No peer can flood the log.
  */
 public final class PeerFaultLog {
     private static final String REFUSED = "replica {} refused a message of {}: {}";

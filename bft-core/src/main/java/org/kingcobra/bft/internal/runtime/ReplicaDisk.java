@@ -19,9 +19,9 @@ import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.LogSalvage;
+import org.kingcobra.bft.internal.log.QuarantineFolder;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
-import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -46,7 +46,7 @@ public final class ReplicaDisk {
     private final MemoryStorage memory = new MemoryStorage();
     private volatile Optional<FileStorage> files = Optional.empty();
 
-    /** The reason why its next start must set the files aside although they look intact. */
+    /** The reason why its next start must quarantine the files although they look intact. */
     private volatile Optional<String> distrust = Optional.empty();
 
     ReplicaDisk(Optional<GroupOptions.Folder> own, FormatVersion format) {
@@ -88,7 +88,7 @@ public final class ReplicaDisk {
                 + ", and its files lack that vote: they are an old copy, or have lost their end";
     }
 
-    /** The next start sets the files aside. The reason is a clause that can follow "because". */
+    /** The next start quarantines the files. The reason is a clause that can follow "because". */
     void distrust(String reason) {
         distrust = Optional.of(reason);
     }
@@ -107,11 +107,11 @@ public final class ReplicaDisk {
         return !before.isEmpty() && GroupRecord.fromFile(before).isEmpty();
     }
 
-    /** The newest certificate with each replica's signature, among the files of this history that were set aside. */
-    public Map<Integer, Certificate> setAsideCertificates(LogOwner owner) throws IOException {
+    /** The newest certificate with each replica's signature, among the files of this history that were quarantined. */
+    public Map<Integer, Certificate> quarantinedCertificates(LogOwner owner) throws IOException {
         Map<Integer, Certificate> newest = new TreeMap<>();
-        for (Path aside : SetAsideFolder.in(folder.orElseThrow())) {
-            new LogSalvage(new ReadOnlyStorage(aside)).addNewestBySigner(owner.encode(), newest);
+        for (Path quarantined : QuarantineFolder.in(folder.orElseThrow())) {
+            new LogSalvage(new ReadOnlyStorage(quarantined)).addNewestBySigner(owner.encode(), newest);
         }
         return newest;
     }
@@ -181,13 +181,13 @@ public final class ReplicaDisk {
         }
 
         @Override
-        public Outcome setAside(String reason, long lastSequence) {
+        public Outcome quarantineFiles(String reason, long lastSequence) {
             files.clear();
             return Outcome.WRITTEN;
         }
 
         @Override
-        public void discardSetAside(long sequence) {
+        public void discardQuarantined(long sequence) {
             // Nothing outlives the process, so nothing was kept.
         }
 

@@ -303,7 +303,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         progress(peer).conduct.incrementAndGet(conduct.ordinal());
     }
 
-    /** The peers with any misbehaviour. Any thread may call this. */
+    /** The peers with any misbehavior. Any thread may call this. */
     public List<Integer> distrustedPeers() {
         return progressByReplica.keySet().stream()
                 .filter(peer -> Stream.of(Conduct.values()).anyMatch(conduct -> count(peer, conduct) > 0))

@@ -80,7 +80,7 @@ public final class ClientTable implements ReplicatedCollection {
 
     /** The sessions of one party. */
     private static final class Holding {
-        /** The least recently used session comes first. Those of the founding replicas are left out. */
+        /** The least recently used session comes first. Those of the initial replicas are left out. */
         final Set<ClientSession> sessions = new LinkedHashSet<>();
 
         /** The sessions that hold results, by when they were last used. */

@@ -90,8 +90,8 @@ abstract class FaultyReplicaContract extends ContractSupport {
                 "a batch that cannot be", FalseAnswers.ofABatchThatCannotBe(faulty));
         AtomicReference<FaultyAnswers> now = new AtomicReference<>((replica, leaf) -> leaf);
         try (ContractGroup contract = start(engine(), FalseAnswers.changing(now::get))) {
-            falsehoods.forEach((falsehood, misbehaviour) -> {
-                now.set(misbehaviour);
+            falsehoods.forEach((falsehood, misbehavior) -> {
+                now.set(misbehavior);
                 if (replicas() > 1) { // Otherwise no replica answers.
                     assertIsNamed(contract, faulty, falsehood);
                 }

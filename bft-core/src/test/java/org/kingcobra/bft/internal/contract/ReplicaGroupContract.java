@@ -42,7 +42,7 @@ import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * The behaviour that every ordering engine must have. A test that needs more than order among correct replicas names
+ * The behavior that every ordering engine must have. A test that needs more than order among correct replicas names
  * its guarantee. If the engine declines that guarantee, the test shows the limitation and prints it.
  */
 public abstract class ReplicaGroupContract extends CallersContract {

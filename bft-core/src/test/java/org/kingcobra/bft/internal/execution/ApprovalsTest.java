@@ -145,12 +145,12 @@ class ApprovalsTest {
 
     @Test
     void theFirstKeyHolderLearnsOfACommandThatDoesNotFit() {
-        for (Command unfit : List.of(
+        for (Command invalid : List.of(
                 AuthorityCommands.remove(0, false),
                 AuthorityCommands.add(4, AUTHORITY.id(), ""),
                 AuthorityCommands.add(4, CAT.id(), ""),
                 AuthorityCommands.transferTo(Authority.of(KEYS.get(0).id())))) {
-            expect(RECONFIGURATION_REFUSED, group.order(ANN, unfit));
+            expect(RECONFIGURATION_REFUSED, group.order(ANN, invalid));
         }
     }
 

@@ -105,9 +105,9 @@ class ServiceVersionsTest {
         return other;
     }
 
-    private static void assertUnfit(String reason, Executable action) {
+    private static void assertIncompatible(String reason, Executable action) {
         String message = String.valueOf(
-                assertThrows(UnfitServicesException.class, action).getMessage());
+                assertThrows(IncompatibleServicesException.class, action).getMessage());
         assertTrue(message.contains(reason), message);
     }
 
@@ -148,16 +148,24 @@ class ServiceVersionsTest {
     void aFaultyFounderCannotKeepAQuorumOfCorrectOnesFromStarting() {
         Mount other = BILLING.withConfiguration(ByteString.copyFromUtf8("other"));
         for (Mount billing : List.of(BILLING, BILLING.withVersions(1, 2))) {
-            GovernedExecutor founded = new GovernedExecutor();
-            founded.executor = newExecutor(NEW, BILLING);
-            founded.order(KEYS.get(3), newExecutor(NEW, other).announcement()).orThrow();
-            founded.order(KEYS.get(0), newExecutor(NEW, BILLING).announcement()).orThrow();
-            founded.order(KEYS.get(1), newExecutor(NEW, BILLING).announcement()).orThrow();
-            assertFalse(founded.executor.hasServices());
-            founded.order(KEYS.get(2), newExecutor(OLD, billing).announcement()).orThrow();
+            GovernedExecutor bootstrapped = new GovernedExecutor();
+            bootstrapped.executor = newExecutor(NEW, BILLING);
+            bootstrapped
+                    .order(KEYS.get(3), newExecutor(NEW, other).announcement())
+                    .orThrow();
+            bootstrapped
+                    .order(KEYS.get(0), newExecutor(NEW, BILLING).announcement())
+                    .orThrow();
+            bootstrapped
+                    .order(KEYS.get(1), newExecutor(NEW, BILLING).announcement())
+                    .orThrow();
+            assertFalse(bootstrapped.executor.hasServices());
+            bootstrapped
+                    .order(KEYS.get(2), newExecutor(OLD, billing).announcement())
+                    .orThrow();
             assertEquals(
                     List.of(1, 1),
-                    founded.executor.services().stream()
+                    bootstrapped.executor.services().stream()
                             .map(ServiceStatus::activeVersion)
                             .toList());
         }
@@ -227,7 +235,7 @@ class ServiceVersionsTest {
                 AUTHORITY,
                 CoreCommands.TAG,
                 AuthorityCommands.upgrade(Shop.TAG, 2).in(0));
-        assertUnfit(
+        assertIncompatible(
                 "version 2 of the service shop from batch " + (old.sequence() + 2)
                         + ", but this replica runs only version 1",
                 () -> old.apply(DecidedBatch.wrapping(old.sequence() + 1, List.of(order.toByteArray()))));
@@ -236,17 +244,17 @@ class ServiceVersionsTest {
     @Test
     void aStateIsRestoredOnlyByMountsThatRunAllItsServices() throws MalformedStateException {
         beginWithTheOldRelease();
-        assertUnfit("runs only version 2", () -> restored(NEW.withVersions(2, 2)));
-        assertUnfit(
+        assertIncompatible("runs only version 2", () -> restored(NEW.withVersions(2, 2)));
+        assertIncompatible(
                 "another configuration",
                 () -> restored(new Mount(Shop.TAG, "shop", OLD.factory(), ByteString.copyFromUtf8("other"))));
-        assertUnfit(
+        assertIncompatible(
                 "collections [stock]",
                 () -> restored(new Mount(Shop.TAG, "shop", space -> (command, context) -> Reply.DONE)));
         announce(List.of(0, 1, 2, 3), NEW, BILLING);
         send(Shop.TAG, "price").orThrow();
-        assertUnfit("runs only version 1", () -> restored(OLD, BILLING));
-        assertUnfit("does not mount it under tag 2", () -> restored(NEW));
+        assertIncompatible("runs only version 1", () -> restored(OLD, BILLING));
+        assertIncompatible("does not mount it under tag 2", () -> restored(NEW));
         group.executor = restored(NEW.withVersions(2, 3), BILLING);
         assertEquals("2", send(Shop.TAG, "price").text());
     }

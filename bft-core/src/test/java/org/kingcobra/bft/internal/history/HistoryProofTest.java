@@ -86,7 +86,7 @@ class HistoryProofTest {
         assertEquals(TRUE.end(), proven(FIRST, SECOND, OPEN));
         assertEquals(
                 TRUE.end(),
-                read(MadeHistory.FOUNDED, FIRST, SECOND, OPEN).upTo(30).end());
+                read(MadeHistory.BOOTSTRAPPED, FIRST, SECOND, OPEN).upTo(30).end());
         assertEquals(
                 20,
                 proven(FIRST, SECOND, BatchRangeCodec.compact(TRUE.between(20, 30)))
@@ -98,12 +98,14 @@ class HistoryProofTest {
         ByteString[] forgery = {withCheckpoint(FORGED.between(0, 10)), withDecisions(FORGED)};
         assertEquals(0, proven(forgery).sequence());
         assertEquals(
-                FORGED.end(), read(MadeHistory.FOUNDED, forgery).upTo(30).end(), "an old group.yaml still trusts them");
+                FORGED.end(),
+                read(MadeHistory.BOOTSTRAPPED, forgery).upTo(30).end(),
+                "an old group.yaml still trusts them");
     }
 
     @Test
     void aCheckpointSurvivesOneRetiredSignerButADecisionDoesNot() throws IOException {
-        GroupConfig three = without(MadeHistory.FOUNDED, 0);
+        GroupConfig three = without(MadeHistory.BOOTSTRAPPED, 0);
         BatchRange early = TRUE.between(0, 10);
         assertEquals(early.end(), read(three, withCheckpoint(early)).upTo(10).end());
         assertEquals(0, read(three, withDecisions(early)).upTo(10).end().sequence());
@@ -135,22 +137,22 @@ class HistoryProofTest {
     }
 
     @Test
-    void theDecisionOfTheFoundingIsNoHistory() throws IOException {
+    void theDecisionOfTheBootstrapIsNoHistory() throws IOException {
         Batch tokens = Batch.of(List.of(ByteString.copyFromUtf8("boot tokens")));
         BatchRange.Step step = new BatchRange.Step(
                 tokens,
                 Digest.ZERO,
                 0,
-                Optional.of(MadeHistory.certificate(Membership.FOUNDING, SignedKind.ACCEPT, 1, tokens.digest())),
+                Optional.of(MadeHistory.certificate(Membership.BOOTSTRAP, SignedKind.ACCEPT, 1, tokens.digest())),
                 TRUE.start().next(tokens, Digest.ZERO, 0));
-        HistoryFolder folder = HistoryFolder.in(temporary, MadeHistory.ID, Membership.FOUNDING);
+        HistoryFolder folder = HistoryFolder.in(temporary, MadeHistory.ID, Membership.BOOTSTRAP);
         Files.createDirectory(folder.path());
         folder.write(
                 folder.newFile(TRUE.start()),
                 withDecisions(new BatchRange(TRUE.start(), List.of(step), Optional.empty(), false)));
         assertThrows(
                 HistoryException.class,
-                () -> new HistoryProof(List.of(temporary), MadeHistory.FOUNDED, 1, new HistoryReplay.Listener() {})
+                () -> new HistoryProof(List.of(temporary), MadeHistory.BOOTSTRAPPED, 1, new HistoryReplay.Listener() {})
                         .upTo(1));
     }
 

@@ -36,11 +36,11 @@ final class MadeHistory {
     static final int RETIRED = 0;
     static final int CURRENT = 1;
 
-    /** The group.yaml of the founding, and today's. */
-    static final GroupConfig FOUNDED = founded();
+    /** The group.yaml of the bootstrap, and today's. */
+    static final GroupConfig BOOTSTRAPPED = bootstrapped();
 
-    static final GroupConfig TODAY = FOUNDED.withChain(FOUNDED.chain().trusting(List.of(replacement())));
-    static final Digest ID = FOUNDED.genesis().groupId();
+    static final GroupConfig TODAY = BOOTSTRAPPED.withChain(BOOTSTRAPPED.chain().trusting(List.of(replacement())));
+    static final Digest ID = BOOTSTRAPPED.genesis().groupId();
 
     private MadeHistory() {}
 
@@ -54,7 +54,7 @@ final class MadeHistory {
                 .toList();
     }
 
-    private static GroupConfig founded() {
+    private static GroupConfig bootstrapped() {
         GroupConfig.Rules rules = GroupConfig.Rules.defaults();
         Genesis genesis = new Genesis(rules.commitIn(Digest.ZERO.bytes()), keys(RETIRED));
         return new GroupConfig(
@@ -72,7 +72,7 @@ final class MadeHistory {
         SortedMap<Integer, ByteString> signatures = new TreeMap<>();
         IntStream.range(0, 3)
                 .forEach(replica -> signatures.put(
-                        replica, key(RETIRED, replica).sign(FOUNDED.chain().statement(next))));
+                        replica, key(RETIRED, replica).sign(BOOTSTRAPPED.chain().statement(next))));
         return new ConfigurationChain.ChainLink(next, signatures);
     }
 
@@ -94,7 +94,7 @@ final class MadeHistory {
     /** Thirty decided batches. The retired keys sign the first ten, and batch 5 holds this text. Even batches are clock readings. */
     static BatchRange batches(String fifth) {
         List<BatchRange.Step> steps = new ArrayList<>();
-        ChainPoint point = ChainPoint.startOf(FOUNDED);
+        ChainPoint point = ChainPoint.startOf(BOOTSTRAPPED);
         for (int i = 1; i <= 30; i++) {
             RequestedOperation request = i % 2 == 0
                     ? new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(i))
@@ -105,7 +105,7 @@ final class MadeHistory {
             steps.add(new BatchRange.Step(
                     batch, Digest.ZERO, 1, Optional.of(certificate(SignedKind.ACCEPT, i, batch.digest())), point));
         }
-        return new BatchRange(ChainPoint.startOf(FOUNDED), steps, Optional.empty(), false);
+        return new BatchRange(ChainPoint.startOf(BOOTSTRAPPED), steps, Optional.empty(), false);
     }
 
     static HistoryCheckpointProto checkpoint(ChainPoint point) {

@@ -16,7 +16,7 @@ public final class TestStorage implements Storage {
     private final TreeMap<String, ByteString> tiles = new TreeMap<>();
 
     private final TreeMap<String, ByteString> synced = new TreeMap<>();
-    public final List<SetAside> setAside = new ArrayList<>();
+    public final List<QuarantinedFiles> quarantined = new ArrayList<>();
     /** The retired files, which a crash deletes. */
     public final TreeMap<String, ByteString> retired = new TreeMap<>();
 
@@ -157,21 +157,21 @@ public final class TestStorage implements Storage {
     }
 
     @Override
-    public Outcome setAside(String reason, long lastSequence) {
+    public Outcome quarantineFiles(String reason, long lastSequence) {
         if (freeBytes < reason.length()) {
             return Outcome.NO_SPACE;
         }
-        setAside.add(new SetAside(reason, lastSequence, new TreeMap<>(files)));
+        quarantined.add(new QuarantinedFiles(reason, lastSequence, new TreeMap<>(files)));
         files.keySet().removeIf(file -> !VoteRing.holds(file));
         synced.keySet().removeIf(file -> !VoteRing.holds(file));
         return Outcome.WRITTEN;
     }
 
     @Override
-    public void discardSetAside(long sequence) {
-        setAside.removeIf(kept -> kept.lastSequence() <= sequence);
+    public void discardQuarantined(long sequence) {
+        quarantined.removeIf(kept -> kept.lastSequence() <= sequence);
     }
 
-    /** Files that were moved aside together. */
-    public record SetAside(String reason, long lastSequence, SortedMap<String, ByteString> files) {}
+    /** Files that were quarantined together. */
+    public record QuarantinedFiles(String reason, long lastSequence, SortedMap<String, ByteString> files) {}
 }

@@ -175,12 +175,12 @@ class VoteRingTest {
     }
 
     @Test
-    void theRingStaysInTheFolderWhenTheLogIsSetAside(@TempDir Path folder) throws IOException {
+    void theRingStaysInTheFolderWhenTheLogIsQuarantined(@TempDir Path folder) throws IOException {
         try (FileStorage files = FileStorage.open(folder)) {
             log = begin(files);
             order(8);
             Optional<String> note = log.keepVotes(8);
-            assertEquals(Storage.Outcome.WRITTEN, files.setAside("a test says so", 8));
+            assertEquals(Storage.Outcome.WRITTEN, files.quarantineFiles("a test says so", 8));
             assertEquals(List.of(note.orElseThrow(), LogFiles.name(LogFiles.VOTES, 0)), List.copyOf(files.files()));
             assertTrue(files.files().stream().allMatch(file -> Files.exists(folder.resolve(file))));
             log = begin(files);

@@ -51,7 +51,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
 
-/** Backups of groups on the network, and the groups that are founded on them. */
+/** Backups of groups on the network, and the groups that are bootstrapped on them. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class BackupsIT {
     private static final Identity ALICE = Identities.wellKnown("alice");

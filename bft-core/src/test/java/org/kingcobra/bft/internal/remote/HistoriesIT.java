@@ -34,7 +34,7 @@ import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.contract.Chronicle;
-import org.kingcobra.bft.internal.log.SetAsideFolder;
+import org.kingcobra.bft.internal.log.QuarantineFolder;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -151,7 +151,7 @@ class HistoriesIT {
     }
 
     @Test
-    void oldCopiesOfThreeFoldersAreSetAsideWhenTheFourthShowsTheirVotes() throws Exception {
+    void oldCopiesOfThreeFoldersAreQuarantinedWhenTheFourthShowsTheirVotes() throws Exception {
         backDateThreeFolders();
 
         group.join(0, ChronicleGroup.options(0));
@@ -203,7 +203,7 @@ class HistoriesIT {
     }
 
     @Test
-    void oneDamagedFolderStaysAsideUntilACheckpointCoversIt() throws Exception {
+    void oneDamagedFolderStaysQuarantinedUntilACheckpointCoversIt() throws Exception {
         group.start(0, 1, 2, 3);
         write("true", 3);
         stopAll(3);
@@ -214,12 +214,12 @@ class HistoriesIT {
         }
 
         group.join(2, ChronicleGroup.options(2));
-        assertEquals(1, SetAsideFolder.in(group.folder(2)).size());
+        assertEquals(1, QuarantineFolder.in(group.folder(2)).size());
         assertEquals(2, group.server(2).metrics().count(ReplicaMetrics.Count.DAMAGED_FILES));
 
         group.start(0, 1, 3);
         write("true", 70);
         group.lines(2, 73);
-        assertEquals(1, SetAsideFolder.in(group.folder(2)).size());
+        assertEquals(1, QuarantineFolder.in(group.folder(2)).size());
     }
 }

@@ -26,7 +26,7 @@ import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
-import org.kingcobra.bft.service.ChangeSetting.InForce;
+import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -47,8 +47,8 @@ class RaisedLimitIT {
                     .proposeRequest(new ChangeSetting("requestIdSeconds", "3600").requestTo(IdempotencyService.NAME));
             assertTrue(ChangeSetting.active(client)
                     .containsAll(List.of(
-                            new InForce("host", LIMIT, "2560"),
-                            new InForce(IdempotencyService.NAME, "requestIdSeconds", "3600"))));
+                            new ActiveSetting("host", LIMIT, "2560"),
+                            new ActiveSetting(IdempotencyService.NAME, "requestIdSeconds", "3600"))));
             Backups.take(config, authority, folder.resolve("backup"));
         }
         Path next = folder.resolve("new");

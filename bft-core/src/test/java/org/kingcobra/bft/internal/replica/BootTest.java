@@ -301,7 +301,7 @@ class BootTest {
     }
 
     @Test
-    void aDamagedLogIsSetAsideWholeUntilACheckpointCoversIt() {
+    void aDamagedLogIsQuarantinedWholeUntilACheckpointCoversIt() {
         run(11);
         rot(newest(SEGMENT));
         Map<String, ByteString> before = Maps.toMap(replica.disk.files(), replica.disk::read);
@@ -309,13 +309,13 @@ class BootTest {
         Boot start = startAgain();
 
         assertAmnesiac(start);
-        assertEquals(List.of(before), Lists.transform(replica.disk.setAside, TestStorage.SetAside::files));
-        assertEquals(11, replica.disk.setAside.get(0).lastSequence());
-        assertTrue(start.repairs().get(0).contains("set-aside"), start.repairs()::toString);
+        assertEquals(List.of(before), Lists.transform(replica.disk.quarantined, TestStorage.QuarantinedFiles::files));
+        assertEquals(11, replica.disk.quarantined.get(0).lastSequence());
+        assertTrue(start.repairs().get(0).contains("quarantine"), start.repairs()::toString);
     }
 
     @Test
-    void theFilesOfAnotherOwnerAreSetAsidePermanently() {
+    void theFilesOfAnotherOwnerAreQuarantinedPermanently() {
         run(11);
         Set<String> before = replica.disk.files();
         ReplicaLog.LogSettings other = new ReplicaLog.LogSettings(ByteString.copyFromUtf8("another"), 7, 1 << 20);
@@ -323,8 +323,8 @@ class BootTest {
         assertAmnesiac(Boot.from(replica.disk, other, Durability.DURABLE, replica.config(), replica.nonce())
                 .orElseThrow());
 
-        assertEquals(before, replica.disk.setAside.get(0).files().keySet());
-        assertEquals(Long.MAX_VALUE, replica.disk.setAside.get(0).lastSequence());
+        assertEquals(before, replica.disk.quarantined.get(0).files().keySet());
+        assertEquals(Long.MAX_VALUE, replica.disk.quarantined.get(0).lastSequence());
     }
 
     @Test
@@ -338,7 +338,7 @@ class BootTest {
                 startAgain().repairs().stream()
                         .filter(repair -> repair.contains(damaged))
                         .count());
-        assertEquals(List.of(), replica.disk.setAside);
+        assertEquals(List.of(), replica.disk.quarantined);
     }
 
     @Test

@@ -64,7 +64,7 @@ class BootstrapConsensusTest {
 
         void boot(int id) {
             List<LogRecord> log = logs.computeIfAbsent(id, unused -> new ArrayList<>());
-            BootstrapConsensus founding = new BootstrapConsensus(
+            BootstrapConsensus bootstrap = new BootstrapConsensus(
                     GENESIS,
                     KEYS.get(id),
                     OrderSettings.DEFAULT,
@@ -85,8 +85,8 @@ class BootstrapConsensusTest {
                             }
                         }
                     });
-            running.put(id, founding);
-            IntStream.of(ids).forEach(peer -> founding.token(peer, token(peer), nowMicros));
+            running.put(id, bootstrap);
+            IntStream.of(ids).forEach(peer -> bootstrap.token(peer, token(peer), nowMicros));
         }
 
         /** Delivers at most this number of messages, and advances the clock when none is left. */
@@ -94,11 +94,11 @@ class BootstrapConsensusTest {
             for (int step = 0;
                     step < steps
                             && running.values().stream()
-                                    .anyMatch(founding -> founding.proof().isEmpty());
+                                    .anyMatch(bootstrap -> bootstrap.proof().isEmpty());
                     step++) {
                 if (network.isEmpty()) {
                     nowMicros += 50_000;
-                    running.values().forEach(founding -> founding.handle(new Event.Tick(), nowMicros));
+                    running.values().forEach(bootstrap -> bootstrap.handle(new Event.Tick(), nowMicros));
                 } else {
                     network.remove().run();
                 }
@@ -106,13 +106,13 @@ class BootstrapConsensusTest {
             return this;
         }
 
-        FoundingProof agreed() {
+        BootstrapProof agreed() {
             run(5_000);
-            List<FoundingProof> proofs = running.values().stream()
-                    .map(founding -> founding.proof().orElseThrow())
+            List<BootstrapProof> proofs = running.values().stream()
+                    .map(bootstrap -> bootstrap.proof().orElseThrow())
                     .toList();
             assertEquals(
-                    1, proofs.stream().map(FoundingProof::historyId).distinct().count());
+                    1, proofs.stream().map(BootstrapProof::historyId).distinct().count());
             assertTrue(proofs.get(0).isValid(GENESIS, SIGNATURES));
             return proofs.get(0);
         }
@@ -126,7 +126,7 @@ class BootstrapConsensusTest {
     }
 
     @Test
-    void aQuorumFoundsAHistoryWithoutTheFirstLeader() {
+    void aQuorumBootstrapsAHistoryWithoutTheFirstLeader() {
         Start start = new Start("first", 1, 2, 3);
 
         assertEquals(Optional.of(start.token(3)), start.agreed().token(3));
@@ -136,7 +136,7 @@ class BootstrapConsensusTest {
     void twoReplicasOfFourFoundNothing() {
         assertTrue(new Start("first", 0, 1)
                 .run(500).running.values().stream()
-                        .allMatch(founding -> founding.proof().isEmpty()));
+                        .allMatch(bootstrap -> bootstrap.proof().isEmpty()));
     }
 
     @Test
@@ -151,19 +151,19 @@ class BootstrapConsensusTest {
 
     @Test
     void aProofDoesNotHoldForOtherTokens() {
-        FoundingProof first = new Start("first", 0, 1, 2).agreed();
+        BootstrapProof first = new Start("first", 0, 1, 2).agreed();
 
-        assertFalse(new FoundingProof(
+        assertFalse(new BootstrapProof(
                         first.decision(), new Start("second", 0, 1, 2).agreed().tokens())
                 .isValid(GENESIS, SIGNATURES));
     }
 
     @Test
-    void votesOfTwoFoundingsConvictNobody() {
+    void votesOfTwoBootstrapsConvictNobody() {
         Vote first = new Start("first", 0, 1, 2).run(5_000).writes.get(0);
         Vote second = new Start("second", 0, 1, 2).run(5_000).writes.get(0);
         Evidence both = new Evidence.Equivocation(first, second);
-        Membership founders = FoundingProof.founders(GENESIS, SIGNATURES);
+        Membership founders = BootstrapProof.founders(GENESIS, SIGNATURES);
 
         assertTrue(both.isSigned(founders));
         assertEquals(Optional.empty(), new OfflineVerifier(GENESIS).convicted(MessageCodec.encode(both, founders)));

@@ -29,7 +29,7 @@ import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
@@ -125,7 +125,7 @@ class ChangedReleaseTest {
     }
 
     private static void assertRefused(String expected, Handler handler) {
-        String message = String.valueOf(assertThrows(UnfitServicesException.class, () -> replay(handler, 2))
+        String message = String.valueOf(assertThrows(IncompatibleServicesException.class, () -> replay(handler, 2))
                 .getMessage());
         assertTrue(message.contains(expected) && message.contains("service.since(4) in shop"), message);
     }

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
@@ -28,7 +28,7 @@ class ReplayDivergenceCheckTest {
         changed.crash(100);
         changed.executed.clear();
         changed.miscounts = true;
-        assertThrows(UnfitServicesException.class, () -> changed.start(Durability.DURABLE));
+        assertThrows(IncompatibleServicesException.class, () -> changed.start(Durability.DURABLE));
         assertEquals(List.of(), changed.executed);
     }
 
@@ -41,7 +41,7 @@ class ReplayDivergenceCheckTest {
         BatchOutcome replay = new BatchOutcome(5, Digest.ZERO, List.of(), new MerkleTree(List.of()));
         new ReplayDivergenceCheck(records, 4, barrier).add(Digest.ZERO, replay, List::of);
         assertThrows(
-                UnfitServicesException.class,
+                IncompatibleServicesException.class,
                 () -> new ReplayDivergenceCheck(records, 4, barrier).add(diverged, replay, List::of));
     }
 
@@ -67,7 +67,7 @@ class ReplayDivergenceCheckTest {
         BatchOutcome replay = new BatchOutcome(5, head, List.of(), new MerkleTree(List.of()));
 
         assertThrows(
-                UnfitServicesException.class,
+                IncompatibleServicesException.class,
                 () -> new ReplayDivergenceCheck(List.of(wrong), 4, barrier).add(head, replay, List::of));
         new ReplayDivergenceCheck(List.of(wrong, LogRecord.Executed.retraction(5)), 4, barrier)
                 .add(head, replay, List::of);

@@ -45,10 +45,10 @@ class StartupTest {
             .toList();
     private static final Genesis FOUR = genesis(4);
 
-    /** The replicas 0, 1 and 2 have founded it on their folders "old". */
-    private static final FoundingProof OLD = founding("old", 0, 1, 2);
+    /** The replicas 0, 1 and 2 have bootstrapped it on their folders "old". */
+    private static final BootstrapProof OLD = bootstrap("old", 0, 1, 2);
 
-    private static final FoundingProof NEW = founding("new", 0, 1, 2);
+    private static final BootstrapProof NEW = bootstrap("new", 0, 1, 2);
 
     private static Genesis genesis(int voters) {
         return new Genesis(
@@ -64,16 +64,16 @@ class StartupTest {
         return BootToken.sign(nonce(folder), FOUR, KEYS.get(id));
     }
 
-    private static FoundingProof founding(String folder, int... founders) {
+    private static BootstrapProof bootstrap(String folder, int... founders) {
         SortedMap<Integer, ByteString> tokens = new TreeMap<>();
         IntStream.of(founders).forEach(id -> tokens.put(id, token(id, folder)));
-        return signed(FoundingProof.join(tokens), founders);
+        return signed(BootstrapProof.join(tokens), founders);
     }
 
-    private static FoundingProof signed(ByteString tokens, int... signers) {
-        Membership voters = FoundingProof.founders(FOUR, Ed25519.fastest());
+    private static BootstrapProof signed(ByteString tokens, int... signers) {
+        Membership voters = BootstrapProof.founders(FOUR, Ed25519.fastest());
         Digest batch = Batch.of(List.of(tokens)).digest();
-        return new FoundingProof(
+        return new BootstrapProof(
                 Certificate.of(IntStream.of(signers)
                         .mapToObj(id -> voters.sign(id, KEYS.get(id), SignedKind.ACCEPT, new Slot(0, 0, 1), batch))
                         .toList()),
@@ -152,12 +152,12 @@ class StartupTest {
             return this;
         }
 
-        Start proves(int peer, FoundingProof proof) {
+        Start proves(int peer, BootstrapProof proof) {
             return announces(
                     peer,
                     LinkHistory.newBuilder()
                             .setHistory(proof.historyId().bytes())
-                            .setFounding(proof.encode()));
+                            .setBootstrap(proof.encode()));
         }
 
         Start waits() {
@@ -166,7 +166,7 @@ class StartupTest {
             return this;
         }
 
-        void assertIn(FoundingProof proof, boolean asFirstIncarnation) {
+        void assertIn(BootstrapProof proof, boolean asFirstIncarnation) {
             assertEquals(Optional.of(proof.historyId()), historyId);
             assertEquals(asFirstIncarnation, isFirstIncarnation);
         }
@@ -228,8 +228,8 @@ class StartupTest {
         }
 
         @Override
-        public void setAside(Certificate vote) {
-            effects.add("sets aside");
+        public void quarantineFiles(Certificate vote) {
+            effects.add("quarantines");
         }
 
         @Override
@@ -317,7 +317,7 @@ class StartupTest {
             checked.add(signature);
             return Ed25519.fastest().verify(signer, digest, signature);
         }));
-        assertTrue(checked.size() <= FoundingProof.signaturesMax(FOUR), () -> checked.size() + " checks");
+        assertTrue(checked.size() <= BootstrapProof.signaturesMax(FOUR), () -> checked.size() + " checks");
     }
 
     @Test
@@ -334,7 +334,7 @@ class StartupTest {
         Start start = Start.onADamagedFolder().waits();
 
         start.announces(
-                0, LinkHistory.newBuilder().setHistory(NEW.historyId().bytes()).setFounding(OLD.encode()));
+                0, LinkHistory.newBuilder().setHistory(NEW.historyId().bytes()).setBootstrap(OLD.encode()));
 
         assertEquals(Optional.empty(), start.historyId);
     }
@@ -356,9 +356,9 @@ class StartupTest {
     }
 
     @Test
-    void aFounderVotesOnlyFromItsFolderOfTheFounding() {
+    void aFounderVotesOnlyFromItsFolderOfTheBootstrap() {
         for (String folder : List.of("old", "new")) {
-            FoundingProof proof = founding(folder, 1, 2, SELF);
+            BootstrapProof proof = bootstrap(folder, 1, 2, SELF);
 
             Start.onAnEmptyFolder()
                     .confirms(1, "new")
@@ -391,14 +391,14 @@ class StartupTest {
     }
 
     @Test
-    void anOldDecisionAsAMessageOfTheFoundingGivesNoVoteEither() {
+    void anOldDecisionAsAMessageOfTheBootstrapGivesNoVoteEither() {
         Start start = Start.onAnEmptyFolder()
                 .confirms(0, "old")
                 .confirms(1, "new")
                 .confirms(2, "new")
                 .waits();
 
-        start.startup.onFounding(
+        start.startup.onBootstrap(
                 0,
                 MessageCodec.encode(new Message.Decided(OLD.decision(), Batch.of(List.of(OLD.tokens())))),
                 start.nowMicros);
@@ -442,12 +442,12 @@ class StartupTest {
     }
 
     @Test
-    void outdatedFilesAreSetAsideBeforeTheReplicaOrders() {
+    void outdatedFilesAreQuarantinedBeforeTheReplicaOrders() {
         Start start = Start.onADamagedFolder().proves(0, OLD).proves(1, OLD);
         assertEquals(List.of(), start.effects);
 
         start.announces(2, LinkHistory.newBuilder().setYourVote(MessageCodec.encode(OLD.decision())));
 
-        assertEquals(List.of("sets aside", "orders"), start.effects);
+        assertEquals(List.of("quarantines", "orders"), start.effects);
     }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.Statuses;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.internal.model.CoreRefusal;
@@ -31,7 +31,7 @@ final class RunStatistics {
     private static final double MICROS_PER_HOUR = 3_600_000_000.0;
 
     private final EnumMap<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
-    private final EnumMap<Behaviour, Long> behaviours = new EnumMap<>(Behaviour.class);
+    private final EnumMap<Behavior, Long> behaviors = new EnumMap<>(Behavior.class);
     private final EnumMap<Mark, Long> marks = new EnumMap<>(Mark.class);
     private final TreeMap<Long, Long> faultsBySchedule = new TreeMap<>();
     private final TreeMap<Long, Long> timeoutsToEnd = new TreeMap<>();
@@ -66,7 +66,7 @@ final class RunStatistics {
         virtualMicros += report.virtualMicros();
         events += report.events();
         report.faults().forEach((kind, count) -> faults.merge(kind, count, Math::addExact));
-        report.behaviours().keySet().forEach(behaviour -> behaviours.merge(behaviour, 1L, Math::addExact));
+        report.behaviors().keySet().forEach(behavior -> behaviors.merge(behavior, 1L, Math::addExact));
         Scenario scenario = report.scenario();
         long happened =
                 report.faults().values().stream().mapToLong(Long::longValue).sum();
@@ -133,9 +133,9 @@ final class RunStatistics {
         for (FaultKind kind : FaultKind.values()) {
             line(text, "faults " + kind, Long.toString(faults.getOrDefault(kind, 0L)));
         }
-        for (Behaviour behaviour : Behaviour.values()) {
-            long told = behaviours.getOrDefault(behaviour, 0L);
-            line(text, "misbehaved " + behaviour, told + " schedules, " + share(told));
+        for (Behavior behavior : Behavior.values()) {
+            long told = behaviors.getOrDefault(behavior, 0L);
+            line(text, "misbehaved " + behavior, told + " schedules, " + share(told));
         }
         for (Mark mark : Mark.values()) {
             line(text, "reached " + mark, reached(mark) + " schedules");

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -214,7 +214,7 @@ class SimCommandsTest {
     void theDocumentationNamesAllThatAReplayStringMayHold() throws IOException {
         String text = Files.readString(Path.of("../..", "docs/reference/invariants-and-faults.md"));
         Stream.of(
-                        Behaviour.values(),
+                        Behavior.values(),
                         ClientFaultKind.values(),
                         CrashPoint.values(),
                         DiskOutcome.values(),

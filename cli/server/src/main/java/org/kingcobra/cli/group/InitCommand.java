@@ -88,7 +88,7 @@ public final class InitCommand implements Callable<Integer> {
             } else if (!settings.isEmpty()) {
                 var unused = StandardServices.mounts(all);
             }
-            return parties.isPresent() ? found(parties.get(), all) : foundAlone(choice);
+            return parties.isPresent() ? found(parties.get(), all) : bootstrapAlone(choice);
         } catch (IOException | IllegalArgumentException | GroupStartException e) {
             throw new UsageException(SafeText.line(RecoverCommand.describe(e)));
         }
@@ -115,7 +115,7 @@ public final class InitCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private int foundAlone(String choice) throws UsageException {
+    private int bootstrapAlone(String choice) throws UsageException {
         GroupConfig config = create(choice);
         PrintWriter out = spec.commandLine().getOut();
         out.print(config.genesis() + " replicas, which tolerates "

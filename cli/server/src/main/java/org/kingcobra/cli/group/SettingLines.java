@@ -13,9 +13,9 @@ import org.kingcobra.bft.service.ChangeSetting;
 /**
  * Lists the changeable settings for an operator, and finds the service of one.
  *
- * @param founding the names of all settings in group.yaml
+ * @param initial the names of all settings in group.yaml
  */
-record SettingLines(List<ChangeSetting.InForce> settings, Set<String> founding) {
+record SettingLines(List<ChangeSetting.ActiveSetting> settings, Set<String> initial) {
     String list() {
         return settings.isEmpty()
                 ? "No service has a setting that can change."
@@ -30,14 +30,14 @@ record SettingLines(List<ChangeSetting.InForce> settings, Set<String> founding) 
         String name = parts.get(0);
         List<String> readers = settings.stream()
                 .filter(each -> each.name().equals(name))
-                .map(ChangeSetting.InForce::service)
+                .map(ChangeSetting.ActiveSetting::service)
                 .toList();
         checkArgument(
                 !readers.isEmpty(),
                 "%s is %s. The changeable settings are %s. A service declares one with groupSetting(name, default, parser)",
                 name,
-                founding.contains(name) ? "fixed" : "unknown or fixed",
-                settings.stream().map(ChangeSetting.InForce::name).toList());
+                initial.contains(name) ? "fixed" : "unknown or fixed",
+                settings.stream().map(ChangeSetting.ActiveSetting::name).toList());
         checkArgument(
                 readers.size() == 1,
                 "the services %s each keep a value of %s: use kingcobra govern propose SERVICE.ChangeSetting",

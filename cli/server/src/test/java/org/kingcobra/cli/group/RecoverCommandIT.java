@@ -109,8 +109,8 @@ class RecoverCommandIT {
             group.client(ALICE).call(new Add()); // The previous decision is then on disk.
         }
         Digest invented = Digest.of(history.bytes());
-        Path aside = folder.resolve("old/replica-0/set-aside/9");
-        try (FileStorage files = FileStorage.open(aside)) {
+        Path quarantined = folder.resolve("old/replica-0/quarantine/9");
+        try (FileStorage files = FileStorage.open(quarantined)) {
             var unused = ReplicaLog.seed(
                     files,
                     new ReplicaLog.LogSettings(new LogOwner(old.genesis().groupId(), 0, invented).encode(), 1, 1 << 20),
@@ -121,7 +121,7 @@ class RecoverCommandIT {
                                     invented,
                                     ImmutableSortedMap.of(0, ByteString.copyFrom(new byte[64]))),
                             new StateImage(ByteString.EMPTY, List.of())));
-            GroupFolder.write(aside, files, () -> Storage.Outcome.WRITTEN);
+            GroupFolder.write(quarantined, files, () -> Storage.Outcome.WRITTEN);
         }
         String config = " --config ~/old/group.yaml";
         expect(0, "backup --from ~/old/replica-0 --out ~/own" + config, "no quorum has signed the snapshot");
@@ -130,7 +130,7 @@ class RecoverCommandIT {
         expect(2, "recover --from ~/own --as replica-0 --dir ~/new" + config, "needs the old group's authority");
         expect(
                 0,
-                "recover --from ~/stale ~/own ~/old/group.yaml ~/old/replica-0/set-aside/9 --dir ~/new" + config,
+                "recover --from ~/stale ~/own ~/old/group.yaml ~/old/replica-0/quarantine/9 --dir ~/new" + config,
                 "Ignored a source");
         try (LoopbackGroup group = recovered()) {
             assertEquals(

@@ -202,7 +202,7 @@ class ReadingBufferTest {
             {"value":2,"time":1799999999} | 1@1000
             {"value":2,"time":1800001800} | 1@1000
             """)
-    void aFailedMeasurementEndsAHoldAndAnUnfitValueDoesNotReplaceIt(String payload, String expected) {
+    void aFailedMeasurementEndsAHoldAndAnInvalidValueDoesNotReplaceIt(String payload, String expected) {
         ReadingBuffer readingBuffer = readingBuffer("hall=+", "hall=1h");
         receive(readingBuffer, "a", "1");
         receive(readingBuffer, "a", payload);

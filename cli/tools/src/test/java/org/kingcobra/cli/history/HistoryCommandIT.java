@@ -601,7 +601,7 @@ class HistoryCommandIT {
                 .anyMatch(line -> line.contains("specifies no history") && line.contains(id)));
     }
 
-    private void assertUnfit(String expected, GroupConfig trusted, Mount books) {
+    private void assertIncompatible(String expected, GroupConfig trusted, Mount books) {
         String message = String.valueOf(assertThrows(IOException.class, () -> replay(trusted, Long.MAX_VALUE, books))
                 .getMessage());
         assertTrue(message.contains(expected), message);
@@ -609,14 +609,14 @@ class HistoryCommandIT {
 
     @Test
     void otherCodeIsNoticedByItsAnswersOrItsState() {
-        assertUnfit(
+        assertIncompatible(
                 "in batch " + firstBatch + " the given services answer",
                 config,
                 Services.mount(service -> new Books(service, 1, "")));
         Mount otherState = Services.mount(service -> new Books(service, 0, "!"));
-        assertUnfit("differs from the one that the group signed", lost, otherState);
-        assertUnfit("differs from the recovered state", config, otherState);
-        assertUnfit("runs only version 2", config, BOOKS.withVersions(2, 2));
+        assertIncompatible("differs from the one that the group signed", lost, otherState);
+        assertIncompatible("differs from the recovered state", config, otherState);
+        assertIncompatible("runs only version 2", config, BOOKS.withVersions(2, 2));
     }
 
     @Test

@@ -114,7 +114,7 @@ final class EvidenceGenerator {
     }
 
     private Digest otherHistoryId(Membership keys) {
-        return random.pick(List.of(keys.group(), Membership.FOUNDING, digest()));
+        return random.pick(List.of(keys.group(), Membership.BOOTSTRAP, digest()));
     }
 
     /** Signs votes under one replica id. */

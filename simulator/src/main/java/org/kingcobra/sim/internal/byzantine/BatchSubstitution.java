@@ -23,7 +23,7 @@ import org.kingcobra.sim.internal.kernel.ReplicaSet;
  * A leader that proposes another batch than the honest one, to all peers or to some. Towards each peer it votes for the
  * batch that the peer got.
  */
-final class BatchSubstitution implements Misbehaviour {
+final class BatchSubstitution implements Misbehavior {
     private static final int SLOTS_KEPT = 512;
 
     /**
@@ -43,34 +43,34 @@ final class BatchSubstitution implements Misbehaviour {
         }
     }
 
-    private final BehaviourContext context;
+    private final BehaviorContext context;
     private final UnaryOperator<Batch> other;
     private final boolean equivocates;
     private final Map<Slot, Other> others = new LinkedHashMap<>();
 
-    private BatchSubstitution(BehaviourContext context, UnaryOperator<Batch> other, boolean equivocates) {
+    private BatchSubstitution(BehaviorContext context, UnaryOperator<Batch> other, boolean equivocates) {
         this.context = context;
         this.other = other;
         this.equivocates = equivocates;
     }
 
     /** Sends different batches to different replicas, with all its votes for each at once. */
-    static BatchSubstitution equivocating(BehaviourContext context) {
+    static BatchSubstitution equivocating(BehaviorContext context) {
         return new BatchSubstitution(context, batch -> varied(batch, context), true);
     }
 
     /** Proposes one envelope that its client has not signed. */
-    static BatchSubstitution forging(BehaviourContext context) {
+    static BatchSubstitution forging(BehaviorContext context) {
         return new BatchSubstitution(context, batch -> withForgedEnvelope(batch, context), false);
     }
 
     /** Proposes envelopes that were ordered before, at times beside new ones. */
-    static BatchSubstitution replaying(BehaviourContext context) {
+    static BatchSubstitution replaying(BehaviorContext context) {
         return new BatchSubstitution(context, batch -> withOldEnvelopes(batch, context), false);
     }
 
     /** Never proposes an envelope of the first client that it saw. */
-    static BatchSubstitution censoring(BehaviourContext context) {
+    static BatchSubstitution censoring(BehaviorContext context) {
         Censorship censorship = new Censorship();
         return new BatchSubstitution(context, censorship::censored, false);
     }
@@ -117,7 +117,7 @@ final class BatchSubstitution implements Misbehaviour {
     }
 
     /** A different batch that looks as valid. */
-    static Batch varied(Batch honest, BehaviourContext context) {
+    static Batch varied(Batch honest, BehaviorContext context) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
         switch (context.random.below(4)) {
             case 0 -> envelopes.clear();
@@ -133,7 +133,7 @@ final class BatchSubstitution implements Misbehaviour {
         return varied.equals(honest) ? Batch.EMPTY : varied;
     }
 
-    private static Batch withForgedEnvelope(Batch honest, BehaviourContext context) {
+    private static Batch withForgedEnvelope(Batch honest, BehaviorContext context) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
         int at = envelopes.isEmpty() ? 0 : context.random.below(envelopes.size());
         ByteString genuine = envelopes.isEmpty() ? ByteString.EMPTY : envelopes.remove(at);
@@ -141,7 +141,7 @@ final class BatchSubstitution implements Misbehaviour {
         return Batch.of(envelopes);
     }
 
-    private static Batch withOldEnvelopes(Batch honest, BehaviourContext context) {
+    private static Batch withOldEnvelopes(Batch honest, BehaviorContext context) {
         if (context.onceIn(2)) {
             return context.batches.any(context.random).orElse(honest);
         }
@@ -186,7 +186,7 @@ final class BatchSubstitution implements Misbehaviour {
         private Forgery() {}
 
         /** A genuine envelope with a changed signature, operation, number or client. */
-        static ByteString of(ByteString genuine, BehaviourContext context) {
+        static ByteString of(ByteString genuine, BehaviorContext context) {
             try {
                 SignedEnvelope envelope = SignedEnvelope.parseFrom(genuine);
                 return forged(envelope, context).toByteString();
@@ -195,7 +195,7 @@ final class BatchSubstitution implements Misbehaviour {
             }
         }
 
-        private static SignedEnvelope forged(SignedEnvelope genuine, BehaviourContext context)
+        private static SignedEnvelope forged(SignedEnvelope genuine, BehaviorContext context)
                 throws InvalidProtocolBufferException {
             SignedEnvelope.Builder forged = genuine.toBuilder();
             EnvelopeBody.Builder body = EnvelopeBody.parseFrom(genuine.getBody()).toBuilder();

@@ -19,42 +19,42 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * A Byzantine replica. Each message of the honest protocol passes through its behaviours in turn.
- * A behaviour may also send messages of its own. Without behaviours the replica is honest.
+ * A Byzantine replica. Each message of the honest protocol passes through its behaviors in turn.
+ * A behavior may also send messages of its own. Without behaviors the replica is honest.
  */
 public final class ByzantineReplica {
-    /** How often in a leader timeout each behaviour may act on its own. */
+    /** How often in a leader timeout each behavior may act on its own. */
     private static final int INITIATIVES_PER_TIMEOUT = 10;
 
     private static final int ENVELOPES_KEPT = 4_096;
 
     private final Environment environment;
     private final Map<Digest, ByteString> envelopes = new LinkedHashMap<>();
-    private final BehaviourContext context;
-    private final Map<Behaviour, Misbehaviour> behaviours = new LinkedHashMap<>();
+    private final BehaviorContext context;
+    private final Map<Behavior, Misbehavior> behaviors = new LinkedHashMap<>();
     private boolean isAwake;
 
     public ByzantineReplica(Environment environment) {
         this.environment = environment;
-        this.context = new BehaviourContext(environment);
+        this.context = new BehaviorContext(environment);
     }
 
-    /** Adds a behaviour to the present ones. */
-    public void begin(Behaviour behaviour) {
-        behaviours.put(behaviour, Misbehaviour.of(behaviour, context));
+    /** Adds a behavior to the present ones. */
+    public void begin(Behavior behavior) {
+        behaviors.put(behavior, Misbehavior.of(behavior, context));
         if (!isAwake) {
             isAwake = true;
             environment.after(initiativeMicros(), this::wake);
         }
     }
 
-    /** Removes a behaviour. */
-    public void end(Behaviour behaviour) {
-        behaviours.remove(behaviour);
+    /** Removes a behavior. */
+    public void end(Behavior behavior) {
+        behaviors.remove(behavior);
     }
 
     private long initiativeMicros() {
@@ -62,36 +62,36 @@ public final class ByzantineReplica {
     }
 
     private void wake() {
-        isAwake = !behaviours.isEmpty();
+        isAwake = !behaviors.isEmpty();
         if (isAwake) {
-            letEach(Misbehaviour::takeInitiative);
+            letEach(Misbehavior::takeInitiative);
             environment.after(initiativeMicros(), this::wake);
         }
     }
 
-    /** Lets each behaviour act; it took effect if it sent something. */
-    private void letEach(Consumer<Misbehaviour> act) {
-        behaviours.forEach((behaviour, misbehaviour) -> {
+    /** Lets each behavior act; it took effect if it sent something. */
+    private void letEach(Consumer<Misbehavior> act) {
+        behaviors.forEach((behavior, misbehavior) -> {
             long before = environment.said();
-            act.accept(misbehaviour);
-            noteIf(environment.said() > before, behaviour);
+            act.accept(misbehavior);
+            noteIf(environment.said() > before, behavior);
         });
     }
 
-    private void noteIf(boolean tookEffect, Behaviour behaviour) {
+    private void noteIf(boolean tookEffect, Behavior behavior) {
         if (tookEffect) {
-            environment.misbehaved(behaviour);
+            environment.misbehaved(behavior);
         }
     }
 
-    /** The message after all behaviours. A behaviour took effect if it changed the message. */
-    private <M> List<M> falsified(M honest, BiFunction<Misbehaviour, M, List<M>> misbehaviour) {
+    /** The message after all behaviors. A behavior took effect if it changed the message. */
+    private <M> List<M> falsified(M honest, BiFunction<Misbehavior, M, List<M>> misbehavior) {
         List<M> said = List.of(honest);
-        for (Map.Entry<Behaviour, Misbehaviour> next : behaviours.entrySet()) {
+        for (Map.Entry<Behavior, Misbehavior> next : behaviors.entrySet()) {
             List<M> before = said;
             said = new ArrayList<>();
             for (M message : before) {
-                List<M> instead = misbehaviour.apply(next.getValue(), message);
+                List<M> instead = misbehavior.apply(next.getValue(), message);
                 noteIf(instead.size() != 1 || !instead.get(0).equals(message), next.getKey());
                 said.addAll(instead);
             }
@@ -99,20 +99,20 @@ public final class ByzantineReplica {
         return said;
     }
 
-    /** Sends a message of the honest protocol, as the behaviours alter it. */
+    /** Sends a message of the honest protocol, as the behaviors alter it. */
     public void send(int to, Message honest) {
         Message whole = withBatch(honest);
-        if (whole instanceof Message.ProposeDigests && !behaviours.isEmpty()) {
+        if (whole instanceof Message.ProposeDigests && !behaviors.isEmpty()) {
             return; // The protocol repeats it with its batch.
         }
         context.see(whole);
-        for (Message said : falsified(whole, (misbehaviour, message) -> misbehaviour.instead(to, message))) {
+        for (Message said : falsified(whole, (misbehavior, message) -> misbehavior.instead(to, message))) {
             boolean isByDigest = honest instanceof Message.ProposeDigests && context.onceIn(2);
             environment.send(to, isByDigest && said instanceof Message.Propose propose ? propose.inlineUpTo(0) : said);
         }
     }
 
-    /** Behaviours see a proposal by digests with its batch, if the envelopes have passed here. */
+    /** Behaviors see a proposal by digests with its batch, if the envelopes have passed here. */
     private Message withBatch(Message message) {
         if (message instanceof Message.ProposeDigests propose
                 && envelopes.keySet().containsAll(propose.envelopes())) {
@@ -130,30 +130,30 @@ public final class ByzantineReplica {
         }
     }
 
-    /** Sends a message of the honest state transfer, as the behaviours alter it. */
+    /** Sends a message of the honest state transfer, as the behaviors alter it. */
     public void send(int to, TransferMessage honest) {
         List<TransferMessage> said =
-                falsified(honest, (misbehaviour, message) -> misbehaviour.insteadOfTransfer(to, message));
+                falsified(honest, (misbehavior, message) -> misbehavior.insteadOfTransfer(to, message));
         said.forEach(message -> environment.send(to, message));
     }
 
-    /** Sends an honest reply, as the behaviours alter it. */
+    /** Sends an honest reply, as the behaviors alter it. */
     public void answer(int client, SignedReply reply) {
-        SignedReply signed = falsified(reply, (misbehaviour, honest) -> List.of(misbehaviour.insteadOfSigned(honest)))
+        SignedReply signed = falsified(reply, (misbehavior, honest) -> List.of(misbehavior.insteadOfSigned(honest)))
                 .get(0);
         List<ByteString> said = falsified(
                 signed.getLeaf(),
-                (misbehaviour, leaf) ->
-                        misbehaviour.insteadOfAnswer(client, leaf).stream().toList());
+                (misbehavior, leaf) ->
+                        misbehavior.insteadOfAnswer(client, leaf).stream().toList());
         said.forEach(leaf -> environment.answer(client, leaf, Optional.of(signed)));
     }
 
-    /** Sends an honest leader hint, as the behaviours alter it. */
+    /** Sends an honest leader hint, as the behaviors alter it. */
     public void hint(int client, LeaderHint honest) {
         falsified(
                         honest,
-                        (misbehaviour, hint) ->
-                                misbehaviour.insteadOfHint(hint).stream().toList())
+                        (misbehavior, hint) ->
+                                misbehavior.insteadOfHint(hint).stream().toList())
                 .forEach(hint -> environment.hint(client, hint));
     }
 
@@ -161,15 +161,15 @@ public final class ByzantineReplica {
     public Optional<ReadResponse> answerRead(ByteString query, ReadResponse honest) {
         return falsified(
                         honest,
-                        (misbehaviour, answer) -> misbehaviour.insteadOfRead(query, answer).stream()
+                        (misbehavior, answer) -> misbehavior.insteadOfRead(query, answer).stream()
                                 .toList())
                 .stream()
                 .findFirst();
     }
 
     /**
-     * Shows a peer's message to the behaviours. Returns whether the honest protocol gets it too. It does not get this
-     * replica's own votes, which a behaviour may have falsified.
+     * Shows a peer's message to the behaviors. Returns whether the honest protocol gets it too. It does not get this
+     * replica's own votes, which a behavior may have falsified.
      */
     public boolean heard(int from, Message message) {
         if (message instanceof Message.Forward forward) {
@@ -177,22 +177,22 @@ public final class ByzantineReplica {
         }
         Message whole = withBatch(message);
         context.see(whole);
-        letEach(misbehaviour -> misbehaviour.heard(from, whole));
+        letEach(misbehavior -> misbehavior.heard(from, whole));
         return Votes.in(message).filter(context::isOwn).isEmpty();
     }
 
-    /** Shows a peer's message of state transfer to the behaviours. The honest protocol gets it too. */
+    /** Shows a peer's message of state transfer to the behaviors. The honest protocol gets it too. */
     public void heard(int from, TransferMessage message) {
-        letEach(misbehaviour -> misbehaviour.heard(from, message));
+        letEach(misbehavior -> misbehavior.heard(from, message));
     }
 
-    /** Shows a client's envelope to the behaviours. Returns whether the honest protocol gets it too. */
+    /** Shows a client's envelope to the behaviors. Returns whether the honest protocol gets it too. */
     public boolean requested(int client, ByteString envelope) {
         context.envelopes.add(envelope);
         keep(envelope);
-        letEach(misbehaviour -> misbehaviour.requested(client, envelope));
-        behaviours.forEach((behaviour, misbehaviour) -> noteIf(!misbehaviour.takesRequests(), behaviour));
-        return behaviours.values().stream().allMatch(Misbehaviour::takesRequests);
+        letEach(misbehavior -> misbehavior.requested(client, envelope));
+        behaviors.forEach((behavior, misbehavior) -> noteIf(!misbehavior.takesRequests(), behavior));
+        return behaviors.values().stream().allMatch(Misbehavior::takesRequests);
     }
 
     /** The resources of an attacker who has taken over a replica: its key, its links, timers and random numbers. */
@@ -241,8 +241,8 @@ public final class ByzantineReplica {
         /** The number of messages that were sent so far. */
         long said();
 
-        /** Notes that a behaviour took effect. */
-        void misbehaved(Behaviour behaviour);
+        /** Notes that a behavior took effect. */
+        void misbehaved(Behavior behavior);
 
         void after(long delayMicros, Runnable action);
     }

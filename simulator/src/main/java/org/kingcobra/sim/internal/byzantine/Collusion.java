@@ -22,18 +22,18 @@ import org.kingcobra.bft.model.Digest;
  * One of several replicas that split the correct ones by a shared plan. Their leader proposes two batches. Each
  * colluder votes towards each replica for the batch that it was sent, and hides the other side's certificates.
  */
-final class Collusion implements Misbehaviour {
-    private final BehaviourContext context;
+final class Collusion implements Misbehavior {
+    private final BehaviorContext context;
     private final CollusionPlan plan;
     private final Concealment concealment;
 
-    private Collusion(BehaviourContext context) {
+    private Collusion(BehaviorContext context) {
         this.context = context;
         this.plan = context.environment.plan();
         this.concealment = new Concealment(context, plan);
     }
 
-    static Collusion joined(BehaviourContext context) {
+    static Collusion joined(BehaviorContext context) {
         Collusion colluder = new Collusion(context);
         colluder.plan.join(context.replicaId(), colluder);
         return colluder;
@@ -53,7 +53,7 @@ final class Collusion implements Misbehaviour {
                     .orElse(List.of(honest));
         }
         if (honest instanceof Message.Decided decided) {
-            return isOfTheOtherSide(decided.certificate(), to) ? BehaviourContext.nothing() : List.of(honest);
+            return isOfTheOtherSide(decided.certificate(), to) ? BehaviorContext.nothing() : List.of(honest);
         }
         if (honest instanceof Message.StopData stopData) {
             return List.of(new Message.StopData(concealment.shown(stopData.data(), to)));
@@ -98,7 +98,7 @@ final class Collusion implements Misbehaviour {
     private List<Message> voted(CollusionPlan.Split split, SignedKind kind, int to) {
         return split.hears(to, kind)
                 ? List.of(context.cast(kind, split.slot(), split.digest(to)))
-                : BehaviourContext.nothing();
+                : BehaviorContext.nothing();
     }
 
     /** Asks for another leader, often the next colluder, while only one correct replica holds the lock or decision. */
@@ -123,13 +123,13 @@ final class Collusion implements Misbehaviour {
      * as it may.
      */
     static final class Concealment {
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final CollusionPlan plan;
         private final TreeMap<Integer, SignedStopData> heard = new TreeMap<>();
         private Optional<Slot> regency = Optional.empty();
         private Optional<Message> sync = Optional.empty();
 
-        Concealment(BehaviourContext context, CollusionPlan plan) {
+        Concealment(BehaviorContext context, CollusionPlan plan) {
             this.context = context;
             this.plan = plan;
         }
@@ -147,7 +147,7 @@ final class Collusion implements Misbehaviour {
                 context.environment.after(
                         context.environment.settings().leaderTimeoutMicros() / 16, () -> choose(honest.slot()));
             }
-            return sync.map(List::of).orElse(BehaviourContext.nothing());
+            return sync.map(List::of).orElse(BehaviorContext.nothing());
         }
 
         /** Chooses empty STOPDATAs for the colluders, and the shortest ones of the other replicas. */
@@ -182,7 +182,7 @@ final class Collusion implements Misbehaviour {
                 body.clearUndecided().addAllUndecided(undecided);
                 return context.stopData(honest.vote().slot(), body.build().toByteString());
             } catch (InvalidProtocolBufferException e) {
-                return honest; // Another behaviour has damaged it.
+                return honest; // Another behavior has damaged it.
             }
         }
 

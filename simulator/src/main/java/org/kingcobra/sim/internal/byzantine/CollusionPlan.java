@@ -81,12 +81,12 @@ public final class CollusionPlan {
     }
 
     /** Runs an action after about the time of a few messages. */
-    void soon(BehaviourContext colluder, Runnable action) {
+    void soon(BehaviorContext colluder, Runnable action) {
         colluder.environment.after(random.exponential(SOON_MICROS), action);
     }
 
     /** Splits the correct replicas between the honest proposal and another one; empty if there is no other. */
-    Optional<Split> divide(BehaviourContext leader, Message.Propose honest) {
+    Optional<Split> divide(BehaviorContext leader, Message.Propose honest) {
         List<Integer> correct = shuffledCorrect(leader.replicas());
         Batch other = other(leader, honest.batch());
         if (correct.size() < 2 || other.equals(honest.batch())) {
@@ -133,7 +133,7 @@ public final class CollusionPlan {
     }
 
     /** A different batch, which is mostly as valid as the honest one. */
-    private Batch other(BehaviourContext leader, Batch honest) {
+    private Batch other(BehaviorContext leader, Batch honest) {
         List<ByteString> envelopes = new ArrayList<>(honest.envelopes());
         if (envelopes.isEmpty()) {
             leader.envelopes.any(random).ifPresent(envelopes::add);

@@ -26,11 +26,11 @@ final class ExecutionFaults {
     private ExecutionFaults() {}
 
     /** Answers clients at once, and wrongly, each time in another way. */
-    static final class FalseReplies implements Misbehaviour {
-        private final BehaviourContext context;
+    static final class FalseReplies implements Misbehavior {
+        private final BehaviorContext context;
         private long falseResults;
 
-        FalseReplies(BehaviourContext context) {
+        FalseReplies(BehaviorContext context) {
             this.context = context;
         }
 
@@ -67,7 +67,7 @@ final class ExecutionFaults {
             }
         }
 
-        /** All replicas with this behaviour send the same false result, each with a random mark. */
+        /** All replicas with this behavior send the same false result, each with a random mark. */
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
             ByteString falsified = ReadResults.encode(Reply.done("false result of " + query.toStringUtf8()));
@@ -90,10 +90,10 @@ final class ExecutionFaults {
     }
 
     /**
-     * Falsifies each reply, in a form that is meant to escape a conviction. All replicas with this behaviour give the same
-     * false result.
+     * Falsifies each reply, in a form that is meant to escape a conviction. All replicas with this behavior give the
+     * same false result.
      */
-    static final class EvasiveReplies implements Misbehaviour {
+    static final class EvasiveReplies implements Misbehavior {
         private enum Form {
             TRUE_BATCH,
             EARLIER_BATCH,
@@ -107,9 +107,9 @@ final class ExecutionFaults {
 
         private static final ByteString FALSE_RESULT = ByteString.copyFromUtf8("false result");
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
 
-        EvasiveReplies(BehaviourContext context) {
+        EvasiveReplies(BehaviorContext context) {
             this.context = context;
         }
 
@@ -130,7 +130,7 @@ final class ExecutionFaults {
                         ? signed.toBuilder().setSignature(honest.getSignature()).build()
                         : signed;
             } catch (InvalidProtocolBufferException e) {
-                return honest; // Another behaviour has made it unreadable.
+                return honest; // Another behavior has made it unreadable.
             }
         }
 
@@ -154,13 +154,13 @@ final class ExecutionFaults {
     }
 
     /** Signs any core command. Their number has a limit, so that the group comes to rest. */
-    static final class AnyCoreCommands implements Misbehaviour {
+    static final class AnyCoreCommands implements Misbehavior {
         private static final int ENVELOPES_MAX = 24;
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private int envelopes;
 
-        AnyCoreCommands(BehaviourContext context) {
+        AnyCoreCommands(BehaviorContext context) {
             this.context = context;
         }
 
@@ -174,14 +174,14 @@ final class ExecutionFaults {
     }
 
     /** Signs readings of a clock that is centuries early or late. */
-    static final class FalseTime implements Misbehaviour {
+    static final class FalseTime implements Misbehavior {
         private static final int READINGS_MAX = 16;
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final EnvelopeSigner signer;
         private long readings;
 
-        FalseTime(BehaviourContext context) {
+        FalseTime(BehaviorContext context) {
             this.context = context;
             this.signer = new EnvelopeSigner(context.environment.group(), context.environment.identity());
         }

@@ -23,7 +23,7 @@ import org.kingcobra.bft.model.Limits;
  * A faulty replica shows peers and clients a next configuration that no quorum has signed. While the group changes, it also
  * endorses another configuration than the proposed one.
  */
-final class ForgedConfigurations implements Misbehaviour {
+final class ForgedConfigurations implements Misbehavior {
     private static final int ENDORSEMENTS_MAX = 64;
 
     /** The replicas in whose name the forger puts its own signature. */
@@ -35,12 +35,12 @@ final class ForgedConfigurations implements Misbehaviour {
         OUTSIDERS
     }
 
-    private final BehaviourContext context;
+    private final BehaviorContext context;
     private long executed;
     private long lastOperation;
     private int endorsements;
 
-    ForgedConfigurations(BehaviourContext context) {
+    ForgedConfigurations(BehaviorContext context) {
         this.context = context;
     }
 

@@ -29,10 +29,10 @@ final class LeaderChangeFaults {
     private LeaderChangeFaults() {}
 
     /** Adds to each STATUS a SUSPECT for this regency and all later ones. */
-    static final class FalseSuspicion implements Misbehaviour {
+    static final class FalseSuspicion implements Misbehavior {
         private final ReplicaSet spared;
 
-        FalseSuspicion(BehaviourContext context) {
+        FalseSuspicion(BehaviorContext context) {
             spared = context.onceIn(2) ? ReplicaSet.NONE : context.somePeers();
         }
 
@@ -45,17 +45,17 @@ final class LeaderChangeFaults {
     }
 
     /** In a STOPDATA, omits its locks, shows old ones, or claims to have executed less or more than it has. */
-    static final class FalseStopData implements Misbehaviour {
+    static final class FalseStopData implements Misbehavior {
         private static final int KINDS = 9;
         /** The kind of a decision's certificate, on the wire. */
         private static final int ACCEPT = 3;
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final MessageMutation small;
         private final OldLocks oldLocks;
         private Optional<StopDataBodyProto> earlier = Optional.empty();
 
-        FalseStopData(BehaviourContext context) {
+        FalseStopData(BehaviorContext context) {
             this.context = context;
             this.small = MessageMutation.small(context.random);
             this.oldLocks = new OldLocks(context);
@@ -144,7 +144,7 @@ final class LeaderChangeFaults {
      * A new leader that starts its regency with STOPDATAs of its choice. It invents its own, shows each peer different
      * ones, and ignores their locks.
      */
-    static final class FalseSync implements Misbehaviour {
+    static final class FalseSync implements Misbehavior {
         /** The STOPDATAs that it shows throughout a regency, so that several replicas can be deceived alike. */
         private enum Shown {
             OF_ITS_CHOICE,
@@ -153,14 +153,14 @@ final class LeaderChangeFaults {
             OF_ANOTHER_REGENCY
         }
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final FalseStopData own;
         private final HiddenChoices hidden;
         private Shown shown = Shown.OF_ITS_CHOICE;
         private final TreeMap<Integer, SignedStopData> heard = new TreeMap<>();
         private Optional<Slot> regency = Optional.empty();
 
-        FalseSync(BehaviourContext context) {
+        FalseSync(BehaviorContext context) {
             this.context = context;
             this.own = new FalseStopData(context);
             this.hidden = new HiddenChoices(context);
@@ -256,11 +256,11 @@ final class LeaderChangeFaults {
         private static final int SEQUENCES_KEPT = 16;
         private static final int PROPOSALS_KEPT = 256;
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final TreeSet<Long> bound = new TreeSet<>();
         private final Map<Slot, Batch> proposals = new HashMap<>(); // never iterated
 
-        HiddenChoices(BehaviourContext context) {
+        HiddenChoices(BehaviorContext context) {
             this.context = context;
         }
 
@@ -318,12 +318,12 @@ final class LeaderChangeFaults {
 
         private record Value(Slot slot, Digest digest) {}
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final TreeMap<Long, Certificate> locks = new TreeMap<>();
         /** The WRITEs of other replicas, by sequence and value. The inner map is never iterated. */
         private final TreeMap<Long, Map<Value, TreeMap<Integer, Vote>>> writes = new TreeMap<>();
 
-        OldLocks(BehaviourContext context) {
+        OldLocks(BehaviorContext context) {
             this.context = context;
         }
 

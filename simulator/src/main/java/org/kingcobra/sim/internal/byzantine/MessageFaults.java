@@ -18,16 +18,16 @@ final class MessageFaults {
     private MessageFaults() {}
 
     /** Sends random bytes, messages with extreme values, and votes for slots that do not exist. */
-    static final class Garbage implements Misbehaviour {
+    static final class Garbage implements Misbehavior {
         private static final int BYTES_MAX = 200;
         private static final int CHANGES_MAX = 4;
         private static final List<Long> NUMBERS =
                 List.of(0L, 1L, 2L, 5L, 1_000L, 1L << 32, Long.MAX_VALUE - 1, Long.MAX_VALUE);
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final MessageMutation mutation;
 
-        Garbage(BehaviourContext context) {
+        Garbage(BehaviorContext context) {
             this.context = context;
             this.mutation = MessageMutation.odd(context.random);
         }
@@ -78,13 +78,13 @@ final class MessageFaults {
     }
 
     /** Sometimes changes one field of a message and signs it again, or sends an old message instead. */
-    static final class Mutator implements Misbehaviour {
+    static final class Mutator implements Misbehavior {
         private static final int HONEST_BETWEEN = 6;
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final MessageMutation mutation;
 
-        Mutator(BehaviourContext context) {
+        Mutator(BehaviorContext context) {
             this.context = context;
             this.mutation = MessageMutation.small(context.random);
         }
@@ -113,7 +113,7 @@ final class MessageFaults {
         }
 
         /** Signs the replica's own vote again, for the present contents of the message. */
-        static Message signedAgain(Message message, BehaviourContext context) {
+        static Message signedAgain(Message message, BehaviorContext context) {
             Optional<Vote> own = Votes.in(message).filter(context::isOwn);
             return own.map(vote ->
                             Votes.replaced(message, context.sign(vote.kind(), vote.slot(), digest(message, vote))))

@@ -14,16 +14,16 @@ final class Omissions {
     private Omissions() {}
 
     /** Sends nothing to some of its peers. */
-    static final class Selection implements Misbehaviour {
+    static final class Selection implements Misbehavior {
         private final ReplicaSet victims;
 
-        Selection(BehaviourContext context) {
+        Selection(BehaviorContext context) {
             victims = context.somePeers();
         }
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            return victims.has(to) ? BehaviourContext.nothing() : List.of(honest);
+            return victims.has(to) ? BehaviorContext.nothing() : List.of(honest);
         }
 
         @Override
@@ -33,10 +33,10 @@ final class Omissions {
     }
 
     /** Sends nothing to any node. */
-    static final class Silence implements Misbehaviour {
+    static final class Silence implements Misbehavior {
         @Override
         public List<Message> instead(int to, Message honest) {
-            return BehaviourContext.nothing();
+            return BehaviorContext.nothing();
         }
 
         @Override
@@ -61,10 +61,10 @@ final class Omissions {
     }
 
     /** Keeps one correct replica behind: it gets votes, and no batch that they are about. */
-    static final class Withholding implements Misbehaviour {
+    static final class Withholding implements Misbehavior {
         private final int victim;
 
-        Withholding(BehaviourContext context) {
+        Withholding(BehaviorContext context) {
             victim = context.anyPeer();
         }
 
@@ -75,7 +75,7 @@ final class Omissions {
                     || honest instanceof Message.FoundBatch
                     || honest instanceof Message.Decided
                     || honest instanceof Message.StableCheckpoint;
-            return to == victim && helps ? BehaviourContext.nothing() : List.of(honest);
+            return to == victim && helps ? BehaviorContext.nothing() : List.of(honest);
         }
 
         @Override

@@ -8,7 +8,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 
 /** Sends one peer large frames that it has not asked for, worth more than twice its budget. */
-public final class PeerFlood implements Misbehaviour {
+public final class PeerFlood implements Misbehavior {
     /** The payload of each frame. The simulator recognizes a flood by this odd size. */
     public static final int PAYLOAD_BYTES = 131_071;
 
@@ -16,11 +16,11 @@ public final class PeerFlood implements Misbehaviour {
     private static final Batch BATCH = Batch.of(List.of(PAYLOAD));
     private static final int FRAMES = 512;
 
-    private final BehaviourContext context;
+    private final BehaviorContext context;
     private Slot latest = new Slot(0, 0, 1);
     private boolean isDone;
 
-    PeerFlood(BehaviourContext context) {
+    PeerFlood(BehaviorContext context) {
         this.context = context;
     }
 

@@ -25,14 +25,14 @@ final class ProposalFaults {
      * A leader that collects just enough WRITEs for a lock, and hides the lock from the next leader. The others then
      * vote for another value. It reveals the lock to the leader after that.
      */
-    static final class Hoarding implements Misbehaviour {
+    static final class Hoarding implements Misbehavior {
         private static final int PROPOSALS_KEPT = 256;
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final OldLocks hoard;
         private final Map<Slot, Batch> proposals = new HashMap<>(); // never iterated
 
-        Hoarding(BehaviourContext context) {
+        Hoarding(BehaviorContext context) {
             this.context = context;
             this.hoard = new OldLocks(context);
         }
@@ -48,10 +48,10 @@ final class ProposalFaults {
                 Slot slot = propose.vote().slot();
                 return isNeeded(to)
                         ? List.of(context.propose(slot, proposal(slot, propose.batch())))
-                        : BehaviourContext.nothing();
+                        : BehaviorContext.nothing();
             }
             if (honest instanceof Message.VoteMessage cast && context.isOwn(cast.vote()) && isKeptBack(cast.vote())) {
-                return BehaviourContext.nothing();
+                return BehaviorContext.nothing();
             }
             return honest instanceof Message.StopData stopData
                     ? List.of(new Message.StopData(shown(stopData.data())))
@@ -87,7 +87,7 @@ final class ProposalFaults {
                 hoard.putInto(body, slot.membership(), slot.regency() - 1);
                 return context.stopData(slot, body.build().toByteString());
             } catch (InvalidProtocolBufferException e) {
-                return honest; // Another behaviour has damaged it.
+                return honest; // Another behavior has damaged it.
             }
         }
     }
@@ -96,13 +96,13 @@ final class ProposalFaults {
      * A leader that sends all peers the same proposal, and a different one to a peer that sends a STATUS. That peer may
      * have restarted, and forgotten its vote for the first.
      */
-    static final class Recantation implements Misbehaviour {
+    static final class Recantation implements Misbehavior {
         private static final int PROPOSALS_KEPT = 32;
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final TreeMap<Long, Message.Propose> proposed = new TreeMap<>();
 
-        Recantation(BehaviourContext context) {
+        Recantation(BehaviorContext context) {
             this.context = context;
         }
 
@@ -131,11 +131,11 @@ final class ProposalFaults {
     }
 
     /** Repeats earlier messages of any replica, and proposes envelopes that were ordered before. */
-    static final class Replay implements Misbehaviour {
-        private final BehaviourContext context;
+    static final class Replay implements Misbehavior {
+        private final BehaviorContext context;
         private final BatchSubstitution proposals;
 
-        Replay(BehaviourContext context) {
+        Replay(BehaviorContext context) {
             this.context = context;
             this.proposals = BatchSubstitution.replaying(context);
         }
@@ -155,11 +155,11 @@ final class ProposalFaults {
     }
 
     /** Votes like any replica, but sends no PROPOSE and no SYNC. */
-    static final class SilentLeader implements Misbehaviour {
+    static final class SilentLeader implements Misbehavior {
         @Override
         public List<Message> instead(int to, Message honest) {
             boolean isLeading = honest instanceof Message.Propose || honest instanceof Message.Sync;
-            return isLeading ? BehaviourContext.nothing() : List.of(honest);
+            return isLeading ? BehaviorContext.nothing() : List.of(honest);
         }
     }
 
@@ -167,17 +167,17 @@ final class ProposalFaults {
      * Leads as late as it can without being suspected. A proposal leaves late, with its envelopes or by their digests. Or it leaves at
      * once by digests, and a peer that lacks an envelope waits for the batch. A SYNC is late too.
      */
-    static final class SlowLeader implements Misbehaviour {
+    static final class SlowLeader implements Misbehavior {
         private enum Form {
             INLINE,
             BY_DIGESTS,
             FETCHED
         }
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final Form form;
 
-        SlowLeader(BehaviourContext context) {
+        SlowLeader(BehaviorContext context) {
             this.context = context;
             this.form = context.random.pick(Form.class);
         }
@@ -199,16 +199,16 @@ final class ProposalFaults {
         private List<Message> late(int to, Message message) {
             long almostTooLateMicros = context.environment.settings().leaderTimeoutMicros() * 9 / 10;
             context.environment.after(almostTooLateMicros, () -> context.environment.send(to, message));
-            return BehaviourContext.nothing();
+            return BehaviorContext.nothing();
         }
     }
 
     /** Sends a batch under a vote for another batch's digest, as if digests could be made to collide. */
-    static final class TwinProposals implements Misbehaviour {
-        private final BehaviourContext context;
+    static final class TwinProposals implements Misbehavior {
+        private final BehaviorContext context;
         private final ReplicaSet deceived;
 
-        TwinProposals(BehaviourContext context) {
+        TwinProposals(BehaviorContext context) {
             this.context = context;
             deceived = context.somePeers();
         }

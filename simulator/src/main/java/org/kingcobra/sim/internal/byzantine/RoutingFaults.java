@@ -11,10 +11,10 @@ final class RoutingFaults {
     private RoutingFaults() {}
 
     /** Sends a false leader hint in place of each true one, and another one with each request and each answer. */
-    static final class FalseHints implements Misbehaviour {
-        private final BehaviourContext context;
+    static final class FalseHints implements Misbehavior {
+        private final BehaviorContext context;
 
-        FalseHints(BehaviourContext context) {
+        FalseHints(BehaviorContext context) {
             this.context = context;
         }
 
@@ -44,7 +44,7 @@ final class RoutingFaults {
     }
 
     /** Takes part in ordering, and sends clients no answer and no hint. */
-    static final class SilentReplier implements Misbehaviour {
+    static final class SilentReplier implements Misbehavior {
         @Override
         public Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
             return Optional.empty();
@@ -57,7 +57,7 @@ final class RoutingFaults {
     }
 
     /** Sends true answers under invalid signatures, so that none of them is evidence. */
-    static final class UnsignedReplies implements Misbehaviour {
+    static final class UnsignedReplies implements Misbehavior {
         @Override
         public SignedReply insteadOfSigned(SignedReply honest) {
             byte[] signature = honest.getSignature().toByteArray();
@@ -69,7 +69,7 @@ final class RoutingFaults {
     }
 
     /** Drops each request. As leader it orders only the envelopes that followers forward. */
-    static final class DroppedRequests implements Misbehaviour {
+    static final class DroppedRequests implements Misbehavior {
         @Override
         public boolean takesRequests() {
             return false;

@@ -17,12 +17,12 @@ final class TermFaults {
      * Never sends STOP or SUSPECT. When it should have handed over, it keeps proposing empty batches until a peer has
      * moved on.
      */
-    static final class Clinging implements Misbehaviour {
-        private final BehaviourContext context;
+    static final class Clinging implements Misbehavior {
+        private final BehaviorContext context;
         private Optional<Slot> lastProposed = Optional.empty();
         private boolean isOverdue;
 
-        Clinging(BehaviourContext context) {
+        Clinging(BehaviorContext context) {
             this.context = context;
         }
 
@@ -34,7 +34,7 @@ final class TermFaults {
                 isOverdue = lastProposed.isPresent();
             }
             return honest instanceof Message.Stop || honest instanceof Message.Suspect
-                    ? BehaviourContext.nothing()
+                    ? BehaviorContext.nothing()
                     : List.of(honest);
         }
 
@@ -61,10 +61,10 @@ final class TermFaults {
     }
 
     /** Adds to each STATUS a SUSPECT, a STOP and a PROPOSE for the next regency that it would lead. */
-    static final class Usurpation implements Misbehaviour {
-        private final BehaviourContext context;
+    static final class Usurpation implements Misbehavior {
+        private final BehaviorContext context;
 
-        Usurpation(BehaviourContext context) {
+        Usurpation(BehaviorContext context) {
             this.context = context;
         }
 

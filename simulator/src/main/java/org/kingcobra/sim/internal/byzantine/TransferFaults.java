@@ -23,7 +23,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.internal.byzantine.BatchSubstitution.Forgery;
-import org.kingcobra.sim.internal.byzantine.BehaviourContext.Recent;
+import org.kingcobra.sim.internal.byzantine.BehaviorContext.Recent;
 import org.kingcobra.sim.internal.byzantine.MessageFaults.Mutator;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 
@@ -32,7 +32,7 @@ final class TransferFaults {
     private TransferFaults() {}
 
     /** Sends a lagging replica states, decisions and batches that do not match their certificates. */
-    static final class FalseState implements Misbehaviour {
+    static final class FalseState implements Misbehavior {
         /** The checkpoint that it claims to have. */
         private enum Named {
             /** The true one, so that others ask for its state. */
@@ -41,13 +41,13 @@ final class TransferFaults {
             NONE_THAT_WAS
         }
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final MessageMutation small;
         private final Recent<Certificate> checkpoints = new Recent<>(8);
         /** A replica that asks again gets the same claim. */
         private final Named named;
 
-        FalseState(BehaviourContext context) {
+        FalseState(BehaviorContext context) {
             this.context = context;
             this.small = MessageMutation.small(context.random);
             this.named = context.random.pick(Named.class);
@@ -169,7 +169,7 @@ final class TransferFaults {
     }
 
     /** Serves an invented state. The state is complete and consistent, but no quorum has signed it. */
-    static final class InventedState implements Misbehaviour {
+    static final class InventedState implements Misbehavior {
         private static final int CHUNK_BYTES = 256;
         private static final int INVENTED_MAX = 8;
 
@@ -180,11 +180,11 @@ final class TransferFaults {
             HIGHER_SEQUENCE
         }
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final Shown shown;
         private final TreeMap<Long, Snapshot> invented = new TreeMap<>();
 
-        InventedState(BehaviourContext context) {
+        InventedState(BehaviorContext context) {
             this.context = context;
             this.shown = context.random.pick(List.of(Shown.values()));
         }
@@ -286,14 +286,14 @@ final class TransferFaults {
      * Claims to be far behind or far ahead, and asks for help that it does not need. It withholds its ACCEPTs from some
      * peers, so that they really lag.
      */
-    static final class Staleness implements Misbehaviour {
+    static final class Staleness implements Misbehavior {
         private static final long FAR = 1L << 40;
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
         private final ReplicaSet late;
         private final Map<ByteString, ReadResponse> reads = new HashMap<>(); // never iterated
 
-        Staleness(BehaviourContext context) {
+        Staleness(BehaviorContext context) {
             this.context = context;
             this.late = context.somePeers();
         }
@@ -303,7 +303,7 @@ final class TransferFaults {
             boolean decides =
                     honest instanceof Message.VoteMessage cast && cast.vote().kind() == SignedKind.ACCEPT;
             if (decides && late.has(to)) {
-                return BehaviourContext.nothing();
+                return BehaviorContext.nothing();
             }
             return honest instanceof Message.Status status
                     ? List.of(context.onceIn(2) ? old(status) : ahead(status))

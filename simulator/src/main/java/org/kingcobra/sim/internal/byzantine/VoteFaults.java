@@ -16,10 +16,10 @@ final class VoteFaults {
     private VoteFaults() {}
 
     /** Votes for two values at once, in either order, and sends an ACCEPT with its WRITE. */
-    static final class DoubleVote implements Misbehaviour {
-        private final BehaviourContext context;
+    static final class DoubleVote implements Misbehavior {
+        private final BehaviorContext context;
 
-        DoubleVote(BehaviourContext context) {
+        DoubleVote(BehaviorContext context) {
             this.context = context;
         }
 
@@ -45,12 +45,12 @@ final class VoteFaults {
     }
 
     /** Sends the votes of others with a changed kind, slot, value or signer, and its own votes under their ids. */
-    static final class Impersonation implements Misbehaviour {
+    static final class Impersonation implements Misbehavior {
         private static final int SIGNATURE_BYTES = 64;
 
-        private final BehaviourContext context;
+        private final BehaviorContext context;
 
-        Impersonation(BehaviourContext context) {
+        Impersonation(BehaviorContext context) {
             this.context = context;
         }
 
@@ -116,11 +116,11 @@ final class VoteFaults {
      * Sends some peers votes with an invalid signature. All replicas judge a signature by one rule (docs/explanation/protocol.md,
      * rule 3), which {@code SignatureRuleTest} of bft-core tests.
      */
-    static final class OddSignatures implements Misbehaviour {
-        private final BehaviourContext context;
+    static final class OddSignatures implements Misbehavior {
+        private final BehaviorContext context;
         private final ReplicaSet deceived;
 
-        OddSignatures(BehaviourContext context) {
+        OddSignatures(BehaviorContext context) {
             this.context = context;
             deceived = context.somePeers();
         }

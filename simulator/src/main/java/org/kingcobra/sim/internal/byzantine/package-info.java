@@ -1,7 +1,7 @@
 /**
  * Simulates Byzantine replicas, by dropping, altering or forging the outgoing messages of a correct replica.
  *
- * <p>Start reading at {@link ByzantineReplica}, which passes each message through a chain of {@link Misbehaviour}s.
+ * <p>Start reading at {@link ByzantineReplica}, which passes each message through a chain of {@link Misbehavior}s.
  * {@link Collusion} coordinates several faulty replicas. {@link TwinScenario} causes equivocation by running two
  * replicas with the same key.
  *

@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -117,7 +117,7 @@ final class CoreRun {
             copies.checkRecovery(executor, ordered);
         } catch (MalformedStateException e) {
             violate(AGREEMENT, "an executor cannot restore its own state: " + e.getMessage());
-        } catch (UnfitServicesException e) {
+        } catch (IncompatibleServicesException e) {
             violate(VERSION_SWITCH, "a version that only one replica has announced is active: " + e.getMessage());
         } catch (RuntimeException | BrokenInvariantError e) {
             violate(

@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.byzantine.CollusionPlan;
@@ -32,7 +32,7 @@ import org.kingcobra.sim.random.RandomStream;
 final class ByzantineReplicas {
     private final SimGroup group;
     private final TreeMap<Integer, ByzantineReplica> byzantine = new TreeMap<>();
-    private final TreeMap<Behaviour, Long> effects = new TreeMap<>();
+    private final TreeMap<Behavior, Long> effects = new TreeMap<>();
     private final CollusionPlan plan;
     private int episode;
 
@@ -41,16 +41,16 @@ final class ByzantineReplicas {
         this.plan = new CollusionPlan(group.random("plot"));
     }
 
-    /** How often each behaviour took effect. */
-    SortedMap<Behaviour, Long> effects() {
+    /** How often each behavior took effect. */
+    SortedMap<Behavior, Long> effects() {
         return effects;
     }
 
-    /** Gives the replica a behaviour between two moments. Several behaviours compose. */
-    void misbehave(int replicaId, Behaviour behaviour, long fromMicros, long toMicros) {
+    /** Gives the replica a behavior between two moments. Several behaviors compose. */
+    void misbehave(int replicaId, Behavior behavior, long fromMicros, long toMicros) {
         ByzantineReplica faulty = byzantine.computeIfAbsent(replicaId, this::corrupt);
-        at(fromMicros, () -> faulty.begin(behaviour));
-        at(toMicros, () -> faulty.end(behaviour));
+        at(fromMicros, () -> faulty.begin(behavior));
+        at(toMicros, () -> faulty.end(behavior));
     }
 
     private void at(long micros, Runnable action) {
@@ -62,14 +62,14 @@ final class ByzantineReplicas {
         });
     }
 
-    /** Ends all behaviours, also those that have not begun, and returns their share of the fault budget. */
+    /** Ends all behaviors, also those that have not begun, and returns their share of the fault budget. */
     void endAll() {
         episode++;
-        byzantine.values().forEach(faulty -> List.of(Behaviour.values()).forEach(faulty::end));
+        byzantine.values().forEach(faulty -> List.of(Behavior.values()).forEach(faulty::end));
         group.faultBudget().endEpisode();
     }
 
-    /** Shows a script's envelope to the replica's behaviours. Returns whether the honest protocol gets it too. */
+    /** Shows a script's envelope to the replica's behaviors. Returns whether the honest protocol gets it too. */
     boolean takesRequest(int replicaId, ByteString envelope) {
         ByzantineReplica faulty = byzantine.get(replicaId);
         return faulty == null || faulty.requested(group.replicaCount(), envelope);
@@ -254,8 +254,8 @@ final class ByzantineReplicas {
         }
 
         @Override
-        public void misbehaved(Behaviour behaviour) {
-            effects.merge(behaviour, 1L, Math::addExact);
+        public void misbehaved(Behavior behavior) {
+            effects.merge(behavior, 1L, Math::addExact);
         }
 
         @Override

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
@@ -33,18 +33,18 @@ import org.kingcobra.sim.scenario.Scenario;
  * that still last. After its last fault, the plan repeats.
  */
 public final class FaultEpisodes {
-    /** After this time only Byzantine behaviour goes on, so that the group must make progress. */
+    /** After this time only Byzantine behavior goes on, so that the group must make progress. */
     private static final long EPISODE_MICROS_MAX = 3_000_000;
     /** The links between episodes lose one message in 300. */
     private static final LinkPolicy CALM = new LinkPolicy(200, 300, 3_333, 0, 0);
     /** These need simulated clients, or the common model of core commands. */
-    private static final Set<Behaviour> UNSUPPORTED = Sets.immutableEnumSet(
-            Behaviour.FALSE_REPLIES,
-            Behaviour.EVASIVE_REPLIES,
-            Behaviour.UNSIGNED_REPLIES,
-            Behaviour.SILENT_REPLIER,
-            Behaviour.FALSE_HINTS,
-            Behaviour.CORE_COMMANDS);
+    private static final Set<Behavior> UNSUPPORTED = Sets.immutableEnumSet(
+            Behavior.FALSE_REPLIES,
+            Behavior.EVASIVE_REPLIES,
+            Behavior.UNSIGNED_REPLIES,
+            Behavior.SILENT_REPLIER,
+            Behavior.FALSE_HINTS,
+            Behavior.CORE_COMMANDS);
 
     private final List<Fault> plan;
     private final long healAtMicros;
@@ -71,7 +71,7 @@ public final class FaultEpisodes {
     public static boolean supports(Fault fault) {
         return !(fault instanceof Fault.ClientFault
                 || fault instanceof Fault.Twins
-                || (fault instanceof Fault.Byzantine byzantine && UNSUPPORTED.contains(byzantine.behaviour()))
+                || (fault instanceof Fault.Byzantine byzantine && UNSUPPORTED.contains(byzantine.behavior()))
                 || (fault instanceof Fault.Restart restart && restart.found() == DiskOutcome.ROT)
                 || (fault instanceof Fault.DiskFault disk && disk.what() == FaultKind.DiskFaultKind.ROTTING));
     }
@@ -136,7 +136,7 @@ public final class FaultEpisodes {
             } else if (hostile.containsKey(byzantine.replicaId())) {
                 ScriptedReplica replica = hostile.get(byzantine.replicaId());
                 replica.setUnaccountable();
-                inject(new Fault.Byzantine(replica.replicaId, rest, byzantine.behaviour()));
+                inject(new Fault.Byzantine(replica.replicaId, rest, byzantine.behavior()));
             }
         }
         injector().unlessHealed(Longs.constrainToRange(healAtMicros - planMicros, 0, EPISODE_MICROS_MAX), this::heal);
@@ -148,7 +148,7 @@ public final class FaultEpisodes {
         injector().schedule(List.of(fault));
     }
 
-    /** Ends all faults, also Byzantine behaviour. */
+    /** Ends all faults, also Byzantine behavior. */
     public void end() {
         begunMicros.ifPresent(begun -> planMicros += 1 + Math.min(group().nowMicros() - begun, EPISODE_MICROS_MAX));
         heal();
@@ -173,9 +173,9 @@ public final class FaultEpisodes {
         return sum(FaultInjector::counts);
     }
 
-    /** How often each Byzantine behaviour took effect. */
-    public SortedMap<Behaviour, Long> behaviours() {
-        return sum(FaultInjector::behaviours);
+    /** How often each Byzantine behavior took effect. */
+    public SortedMap<Behavior, Long> behaviors() {
+        return sum(FaultInjector::behaviors);
     }
 
     private <K> SortedMap<K, Long> sum(Function<FaultInjector, Map<K, Long>> counts) {

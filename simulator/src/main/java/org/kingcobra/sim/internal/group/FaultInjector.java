@@ -14,7 +14,7 @@ import java.util.function.IntPredicate;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.sim.check.SimEvent.CrashInjected;
 import org.kingcobra.sim.check.SimEvent.Healed;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
@@ -91,7 +91,7 @@ final class FaultInjector {
         }
     }
 
-    /** Ends all faults except Byzantine behaviour, and restarts each crashed replica. */
+    /** Ends all faults except Byzantine behavior, and restarts each crashed replica. */
     void heal() {
         healings++;
         conditions.clear();
@@ -120,8 +120,8 @@ final class FaultInjector {
         return counts;
     }
 
-    /** How often each Byzantine behaviour took effect. */
-    SortedMap<Behaviour, Long> behaviours() {
+    /** How often each Byzantine behavior took effect. */
+    SortedMap<Behavior, Long> behaviors() {
         return byzantine.effects();
     }
 
@@ -402,7 +402,7 @@ final class FaultInjector {
                 at(fault, () -> true);
                 byzantine.misbehave(
                         fault.replicaId(),
-                        fault.behaviour(),
+                        fault.behavior(),
                         group.nowMicros() + fault.during().fromMicros(),
                         group.nowMicros() + fault.during().untilMicros());
             }

@@ -228,10 +228,10 @@ final class GroupBoots implements BootMachines {
     }
 
     @Override
-    public boolean setAside(int replicaId, Certificate vote) {
+    public boolean quarantineFiles(int replicaId, Certificate vote) {
         restored.remove(replicaId);
-        group.reach(Mark.OUTDATED_FOLDER_SET_ASIDE);
-        group.setAside(replicaId, "its files lack its vote on batch " + vote.sequence());
+        group.reach(Mark.OUTDATED_FOLDER_QUARANTINED);
+        group.quarantineFiles(replicaId, "its files lack its vote on batch " + vote.sequence());
         return !group.replica(replicaId).isCrashed();
     }
 

@@ -310,7 +310,7 @@ final class SimClient {
         onDone.run();
     }
 
-    /** Begins a kind of misbehaviour, or ends it if the argument is empty. */
+    /** Begins a kind of misbehavior, or ends it if the argument is empty. */
     void misbehave(Optional<ClientFaultKind> how) {
         check(!honest, "client %s is honest", role.node());
         byzantine.begin(how);

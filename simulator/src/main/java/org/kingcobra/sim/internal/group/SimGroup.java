@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -171,8 +171,8 @@ final class SimGroup {
         } catch (BrokenInvariantError bug) {
             stop(replicaId, replica, String.valueOf(bug.getMessage()));
         } catch (RuntimeException | AssertionError | StackOverflowError bug) {
-            if (Throwables.getRootCause(bug) instanceof UnfitServicesException unfit) {
-                stopUnfit(replicaId, replica, unfit);
+            if (Throwables.getRootCause(bug) instanceof IncompatibleServicesException incompatible) {
+                stopIncompatible(replicaId, replica, incompatible);
             } else {
                 stop(replicaId, replica, bug.toString());
             }
@@ -180,14 +180,15 @@ final class SimGroup {
     }
 
     /** An old release may lack a version. Any other misfit shows a change without a version, or services that are not deterministic. */
-    private void stopUnfit(int replicaId, SimReplica replica, UnfitServicesException unfit) {
-        if (isUpgraded() && unfit.lacksVersion() && !machines.isUpgraded(replicaId)) {
+    private void stopIncompatible(int replicaId, SimReplica replica, IncompatibleServicesException incompatible) {
+        if (isUpgraded() && incompatible.lacksVersion() && !machines.isUpgraded(replicaId)) {
             publish(new VersionMissing(nowMicros(), replicaId));
         } else if (isUpgraded() && !isByzantine(replicaId)) {
-            violate(Violation.ofUnfitRelease(nowMicros(), replicaId, replica.executed(), unfit.getMessage()));
+            violate(Violation.ofIncompatibleRelease(
+                    nowMicros(), replicaId, replica.executed(), incompatible.getMessage()));
         } else if (!isByzantine(replicaId)) {
             violate(new Violation(
-                    AGREEMENT, nowMicros(), replicaId, replica.executed(), "it stops: " + unfit.getMessage()));
+                    AGREEMENT, nowMicros(), replicaId, replica.executed(), "it stops: " + incompatible.getMessage()));
         }
         if (replica == replicas.get(replicaId)) {
             crash(replicaId);
@@ -343,7 +344,7 @@ final class SimGroup {
     }
 
     /** Ends a replica within its process, and starts it as a new incarnation. The reason can follow "because". */
-    void setAside(int replicaId, String reason) {
+    void quarantineFiles(int replicaId, String reason) {
         endReplica(replicaId, shape.deployment().forgets());
         disks.get(replicaId).apply(DiskOutcome.KILLED);
         setAmnesiac(replicaId);

@@ -208,7 +208,7 @@ final class SimReplica {
         start(Optional.empty());
     }
 
-    /** @param distrust the reason to set the files aside, although they look intact */
+    /** @param distrust the reason to quarantine the files, although they look intact */
     void start(Optional<String> distrust) {
         if (!group.machines().isOn(replicaId)) {
             return;

@@ -246,7 +246,7 @@ public final class SimRun {
                 group.traceHash(),
                 marks,
                 injector.counts(),
-                injector.behaviours(),
+                injector.behaviors(),
                 group.nowMicros(),
                 group.events());
     }

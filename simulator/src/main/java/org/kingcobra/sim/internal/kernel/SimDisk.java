@@ -246,7 +246,7 @@ public final class SimDisk implements Storage {
 
     /** Only {@code recover} reads such files again, so the simulated disk forgets them. */
     @Override
-    public Outcome setAside(String reason, long lastSequence) {
+    public Outcome quarantineFiles(String reason, long lastSequence) {
         if (!takesWrites()) {
             return full ? Outcome.NO_SPACE : Outcome.FAILED;
         }
@@ -256,7 +256,7 @@ public final class SimDisk implements Storage {
     }
 
     @Override
-    public void discardSetAside(long sequence) {
+    public void discardQuarantined(long sequence) {
         // They were forgotten when they were moved.
     }
 

@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.ClientId;
 final class ModelStorageLimit {
     private final ModelMembers members;
     private final Predicate<ClientId> isDistrusted;
-    private final long foundingHeapBytes;
+    private final long initialHeapBytes;
     private final Map<ClientId, Long> storableMebibytes = new TreeMap<>();
     private final Map<ClientId, SettingChangeProto> votes = new TreeMap<>();
     private long bytesMax;
@@ -23,7 +23,7 @@ final class ModelStorageLimit {
     ModelStorageLimit(ModelMembers members, ExecutionLimits rules, Predicate<ClientId> isDistrusted) {
         this.members = members;
         this.isDistrusted = isDistrusted;
-        foundingHeapBytes = rules.assumedHeapBytes();
+        initialHeapBytes = rules.assumedHeapBytes();
         bytesMax = rules.storedBytesMax();
     }
 
@@ -84,7 +84,7 @@ final class ModelStorageLimit {
         found.expect("the storage limit", bytesMax, executor.storage().bytesMax());
         found.expect(
                 "the assumed heap",
-                Math.max(foundingHeapBytes, bytesMax / 10),
+                Math.max(initialHeapBytes, bytesMax / 10),
                 executor.storage().heapBytes());
     }
 }

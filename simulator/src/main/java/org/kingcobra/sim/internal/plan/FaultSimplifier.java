@@ -3,7 +3,7 @@ package org.kingcobra.sim.internal.plan;
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -153,15 +153,15 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
 
     @Override
     public List<Fault> byzantine(Fault.Byzantine fault) {
-        return fault.behaviour() == Behaviour.SILENT
+        return fault.behavior() == Behavior.SILENT
                 ? List.of()
-                : List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behaviour.SILENT));
+                : List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behavior.SILENT));
     }
 
     /** A silent replica is milder than twins. */
     @Override
     public List<Fault> twins(Fault.Twins fault) {
-        return List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behaviour.SILENT));
+        return List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behavior.SILENT));
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -38,14 +38,14 @@ public final class PlanGenerator {
             List.copyOf(EnumSet.complementOf(EnumSet.of(DiskOutcome.OLD_COPY)));
 
     /** A flood is an incident, which {@link #withExcesses} adds. */
-    private static final List<Behaviour> LASTING = List.copyOf(EnumSet.complementOf(EnumSet.of(Behaviour.FLOODER)));
+    private static final List<Behavior> LASTING = List.copyOf(EnumSet.complementOf(EnumSet.of(Behavior.FLOODER)));
 
     private static final List<Long> SHORT_MICROS = List.of(500L, 3_000L, 20_000L);
 
-    private static final Set<Behaviour> DIVIDING =
-            Sets.immutableEnumSet(Behaviour.EQUIVOCATOR, Behaviour.TWIN_PROPOSALS, Behaviour.COLLUSION);
+    private static final Set<Behavior> DIVIDING =
+            Sets.immutableEnumSet(Behavior.EQUIVOCATOR, Behavior.TWIN_PROPOSALS, Behavior.COLLUSION);
 
-    private static final List<Behaviour> EXPLOITING_CRASHES = List.of(Behaviour.RECANTING, Behaviour.HOARDER);
+    private static final List<Behavior> EXPLOITING_CRASHES = List.of(Behavior.RECANTING, Behavior.HOARDER);
 
     private final RandomStream random;
     private final SwarmParameters swarm;
@@ -90,33 +90,33 @@ public final class PlanGenerator {
                 faults.add(new Twins(replicaId, lastingWindow()));
                 continue;
             }
-            int behaviours = 1 + random.below(3);
-            for (int misbehaviour = 0; misbehaviour < behaviours; misbehaviour++) {
-                addMisbehaviour(replicaId, behaviour(replicaId));
+            int behaviors = 1 + random.below(3);
+            for (int misbehavior = 0; misbehavior < behaviors; misbehavior++) {
+                addMisbehavior(replicaId, behavior(replicaId));
             }
         }
     }
 
     /** A replica that splits the others over two values often falsifies its STOPDATA too. */
-    private void addMisbehaviour(int replicaId, Behaviour behaviour) {
+    private void addMisbehavior(int replicaId, Behavior behavior) {
         TimeSpan window = lastingWindow();
-        faults.add(new Byzantine(replicaId, window, behaviour));
+        faults.add(new Byzantine(replicaId, window, behavior));
         boolean isFollowedUp = random.below(2) == 0;
-        if (DIVIDING.contains(behaviour) && isFollowedUp) {
-            faults.add(new Byzantine(replicaId, TimeSpan.ever(), Behaviour.FALSE_STOP_DATA));
+        if (DIVIDING.contains(behavior) && isFollowedUp) {
+            faults.add(new Byzantine(replicaId, TimeSpan.ever(), Behavior.FALSE_STOP_DATA));
         }
-        if (EXPLOITING_CRASHES.contains(behaviour)
+        if (EXPLOITING_CRASHES.contains(behavior)
                 && isFollowedUp
                 && swarm.enabled().contains(FaultKind.CRASH)) {
-            addExploitedCrash(replicaId, behaviour, window.fromMicros());
+            addExploitedCrash(replicaId, behavior, window.fromMicros());
         }
     }
 
     /**
-     * Adds the crash that the behaviour exploits: of a replica after its WRITE, or of the next leader after its ACCEPT.
+     * Adds the crash that the behavior exploits: of a replica after its WRITE, or of the next leader after its ACCEPT.
      */
-    private void addExploitedCrash(int faulty, Behaviour behaviour, long at) {
-        boolean isLeader = behaviour == Behaviour.HOARDER;
+    private void addExploitedCrash(int faulty, Behavior behavior, long at) {
+        boolean isLeader = behavior == Behavior.HOARDER;
         int distance = isLeader ? 1 : 1 + random.below(swarm.replicas() - 1);
         int replicaId = (faulty + distance) % swarm.replicas();
         faults.add(new Crash(replicaId, at, isLeader ? CrashPoint.ACCEPTS : CrashPoint.WRITES));
@@ -127,19 +127,19 @@ public final class PlanGenerator {
      * The first leader can misbehave for long, and mislead later ones. Only a leader after a change can misreport what
      * it starts from. So they do this more often.
      */
-    private Behaviour behaviour(int replicaId) {
+    private Behavior behavior(int replicaId) {
         if (replicaId > 1 || random.below(4) > 0) {
             return random.pick(LASTING);
         }
-        return replicaId == 1 ? Behaviour.FALSE_SYNC : random.pick(EXPLOITING_CRASHES);
+        return replicaId == 1 ? Behavior.FALSE_SYNC : random.pick(EXPLOITING_CRASHES);
     }
 
-    /** The colluders begin together, and some have a second behaviour. */
+    /** The colluders begin together, and some have a second behavior. */
     private void addColluders(int first, int apart) {
         TimeSpan window = lastingWindow();
         for (int i = 0; i < swarm.f(); i++) {
             int replicaId = (first + i * apart) % swarm.replicas();
-            faults.add(new Byzantine(replicaId, window, Behaviour.COLLUSION));
+            faults.add(new Byzantine(replicaId, window, Behavior.COLLUSION));
             if (random.below(2) == 0) {
                 faults.add(new Byzantine(replicaId, lastingWindow(), random.pick(LASTING)));
             }
@@ -273,7 +273,7 @@ public final class PlanGenerator {
         for (Fault fault : plan.faults()) {
             if (fault instanceof Byzantine faulty && random.below(8) == 0) {
                 TimeSpan window = new TimeSpan(plans.moment(), TimeSpan.EVER_MICROS);
-                plans.faults.add(new Byzantine(faulty.replicaId(), window, Behaviour.FLOODER));
+                plans.faults.add(new Byzantine(faulty.replicaId(), window, Behavior.FLOODER));
                 break;
             }
         }

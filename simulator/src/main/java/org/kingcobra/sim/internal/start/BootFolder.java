@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * @param loggedHistoryId the history in which a replica has started from this folder
  * @param hasFirstBootFile whether the next start is that of a first incarnation
- * @param isCopy whether the folder was restored from a copy, and so may lack votes of the founding
+ * @param isCopy whether the folder was restored from a copy, and so may lack votes of the bootstrap
  */
 public record BootFolder(
         Optional<BootRecord> record,

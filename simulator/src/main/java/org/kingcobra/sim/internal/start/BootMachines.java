@@ -48,7 +48,7 @@ public interface BootMachines {
     boolean hasForgotten(int replicaId, Certificate vote);
 
     /** Starts the replica again as a new incarnation, and returns whether it runs. */
-    boolean setAside(int replicaId, Certificate vote);
+    boolean quarantineFiles(int replicaId, Certificate vote);
 
     /** The process has ended by itself, and its replica ends with it. */
     void ended(int replicaId);

@@ -13,14 +13,14 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.replica.BootToken;
-import org.kingcobra.bft.internal.replica.FoundingProof;
+import org.kingcobra.bft.internal.replica.BootstrapProof;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
 /**
- * The truth about all starts of one group: who has generated each token, and which histories were founded. It judges
- * proofs without the shipped checks, and holds the parts of {@code safe-start} that span several processes.
+ * The truth about all starts of one group: who has generated each token, and which histories were bootstrapped. It
+ * judges proofs without the shipped checks, and holds the parts of {@code safe-start} that span several processes.
  */
 final class BootstrapOracle {
     private static final int ENTRY_BYTES = 1 + BootToken.BYTES;
@@ -46,10 +46,10 @@ final class BootstrapOracle {
         this.genesis = site.settings(0).genesis();
         this.voters = Membership.first(
                         ConfigurationChain.of(genesis), site.settings(0).signatures())
-                .inHistory(Membership.FOUNDING);
+                .inHistory(Membership.BOOTSTRAP);
     }
 
-    /** The signers of the founding. */
+    /** The signers of the bootstrap. */
     Membership voters() {
         return voters;
     }
@@ -78,7 +78,7 @@ final class BootstrapOracle {
     }
 
     /** Whether a quorum has decided on these tokens, and they make this history. */
-    boolean proves(FoundingProof proof, Digest historyId) {
+    boolean proves(BootstrapProof proof, Digest historyId) {
         return proof.historyId().equals(historyId)
                 && founders(proof.tokens()).isPresent()
                 && proof.decision()
@@ -88,19 +88,19 @@ final class BootstrapOracle {
     }
 
     /** A correct replica has stored this proof. */
-    void believed(int replicaId, FoundingProof proof) {
+    void believed(int replicaId, BootstrapProof proof) {
         if (!tokensByHistory
                 .computeIfAbsent(proof.historyId(), unused -> proof.tokens())
                 .equals(proof.tokens())) {
-            site.violate(replicaId, "two foundings on different tokens share its history's id");
+            site.violate(replicaId, "two bootstraps on different tokens share its history's id");
         }
     }
 
-    /** A correct replica has sent a vote of the founding from the folder with this token. */
+    /** A correct replica has sent a vote of the bootstrap from the folder with this token. */
     void voted(ByteString folder, Vote vote) {
         Digest first = ballots.computeIfAbsent(new Ballot(folder, vote.kind(), vote.slot()), unused -> vote.digest());
         if (!first.equals(vote.digest())) {
-            site.violate(vote.replica(), "it signs two " + vote.kind() + "s in " + vote.slot() + " of the founding");
+            site.violate(vote.replica(), "it signs two " + vote.kind() + "s in " + vote.slot() + " of the bootstrap");
         }
     }
 

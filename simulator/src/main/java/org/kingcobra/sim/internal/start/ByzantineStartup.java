@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.replica.BootToken;
-import org.kingcobra.bft.internal.replica.FoundingProof;
+import org.kingcobra.bft.internal.replica.BootstrapProof;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.LinkHistory;
 import org.kingcobra.bft.internal.wire.LinkWitness;
@@ -31,9 +31,11 @@ import org.kingcobra.sim.random.RandomStream;
  */
 final class ByzantineStartup {
     private static final List<FrameKind> KINDS =
-            List.of(FrameKind.BOOT_TOKEN, FrameKind.WITNESS, FrameKind.HISTORY, FrameKind.FOUNDING);
+            List.of(FrameKind.BOOT_TOKEN, FrameKind.WITNESS, FrameKind.HISTORY, FrameKind.BOOTSTRAP);
 
-    /** The age of a link until which they send frames that nothing asks for. Later the other behaviours get their turn. */
+    /**
+     * The age of a link until which they send frames that nothing asks for. Later the other behaviors get their turn.
+     */
     private static final int UNASKED_TICKS = 24;
 
     private static final Slot FIRST_SLOT = new Slot(0, 0, 1);
@@ -48,8 +50,8 @@ final class ByzantineStartup {
     /** The true tokens of each replica, the newest last. */
     private final Map<Integer, List<ByteString>> tokens = new TreeMap<>();
 
-    private final List<FoundingProof> proofs = new ArrayList<>();
-    private final List<FoundingProof> heldBack = new ArrayList<>();
+    private final List<BootstrapProof> proofs = new ArrayList<>();
+    private final List<BootstrapProof> heldBack = new ArrayList<>();
     private final List<Vote> votes = new ArrayList<>();
     private final List<ByteString> proposed = new ArrayList<>();
     private Optional<Batch> lastProposal = Optional.empty();
@@ -69,7 +71,7 @@ final class ByzantineStartup {
             known.remove(frame.payload());
             known.add(frame.payload());
         } else if (frame.kind() == FrameKind.HISTORY) {
-            FoundingProof.decode(frame.announcement().getFounding())
+            BootstrapProof.decode(frame.announcement().getBootstrap())
                     .filter(proof -> !proofs.contains(proof) && oracle.proves(proof, proof.historyId()))
                     .filter(proof ->
                             heldBack.stream().noneMatch(old -> old.historyId().equals(proof.historyId())))
@@ -78,7 +80,7 @@ final class ByzantineStartup {
                         proofs.addAll(heldBack);
                         heldBack.clear();
                     });
-        } else if (frame.kind() == FrameKind.FOUNDING && !site.isByzantine(from)) {
+        } else if (frame.kind() == FrameKind.BOOTSTRAP && !site.isByzantine(from)) {
             Message message = MessageCodec.decode(frame.payload()).orElseThrow();
             if (message instanceof Message.VoteMessage sent && !votes.contains(sent.vote())) {
                 votes.add(sent.vote());
@@ -88,7 +90,7 @@ final class ByzantineStartup {
         }
     }
 
-    /** They show no proof until they see a new history, so that one can be founded. */
+    /** They show no proof until they see a new history, so that one can be bootstrapped. */
     void holdBackProofs() {
         heldBack.addAll(proofs);
         proofs.clear();
@@ -101,7 +103,7 @@ final class ByzantineStartup {
         } else if (random.below(6) == 0) {
             return List.of();
         }
-        Optional<Slot> slot = frame.kind() == FrameKind.FOUNDING ? proposal(frame) : Optional.empty();
+        Optional<Slot> slot = frame.kind() == FrameKind.BOOTSTRAP ? proposal(frame) : Optional.empty();
         return slot.map(led -> propose(from, led)).orElseGet(() -> make(from, to, frame.kind()));
     }
 
@@ -129,7 +131,7 @@ final class ByzantineStartup {
             case BOOT_TOKEN -> List.of(new StartFrame(kind, random.below(2) == 0 ? anyToken(from) : falseToken(from)));
             case WITNESS -> List.of(StartFrame.of(witness(from, to)));
             case HISTORY -> List.of(StartFrame.of(announcement(from, to)));
-            default -> founding(from);
+            default -> bootstrap(from);
         };
     }
 
@@ -185,13 +187,13 @@ final class ByzantineStartup {
     }
 
     private LinkHistory announcement(int from, int to) {
-        FoundingProof proof = proofs.isEmpty() || random.below(2) == 0 ? falseProof(from) : random.pick(proofs);
+        BootstrapProof proof = proofs.isEmpty() || random.below(2) == 0 ? falseProof(from) : random.pick(proofs);
         LinkHistory.Builder frame =
-                LinkHistory.newBuilder().setHistory(proof.historyId().bytes()).setFounding(proof.encode());
+                LinkHistory.newBuilder().setHistory(proof.historyId().bytes()).setBootstrap(proof.encode());
         switch (random.below(10)) {
-            case 0 -> frame.clearFounding();
+            case 0 -> frame.clearBootstrap();
             case 1 -> frame.setHistory(Digest.ZERO.bytes());
-            case 2, 3 -> frame.setHistory(Digest.ZERO.bytes()).clearFounding(); // All of them name the same one.
+            case 2, 3 -> frame.setHistory(Digest.ZERO.bytes()).clearBootstrap(); // All of them name the same one.
             case 4 -> frame.setHistory(nonce().substring(random.below(Digest.BYTES) + 1));
             default -> {}
         }
@@ -203,10 +205,10 @@ final class ByzantineStartup {
     }
 
     /** A proof that fails one check: a true decision on other tokens, too few or false signatures, or WRITEs. */
-    private FoundingProof falseProof(int from) {
+    private BootstrapProof falseProof(int from) {
         ByteString list = proposed.isEmpty() || random.below(2) == 0 ? trueList() : random.pick(proposed);
         if (!proofs.isEmpty() && random.below(3) == 0) {
-            return new FoundingProof(random.pick(proofs).decision(), trueList());
+            return new BootstrapProof(random.pick(proofs).decision(), trueList());
         }
         SignedKind kind = random.below(2) == 0 ? SignedKind.WRITE : SignedKind.ACCEPT;
         Vote own = sign(from, kind, FIRST_SLOT, Batch.of(List.of(list)).digest());
@@ -218,7 +220,7 @@ final class ByzantineStartup {
         votes.stream()
                 .filter(vote -> asIfBy(vote.replica(), own).equals(withSignature(vote, own.signature())))
                 .forEach(vote -> signers.put(vote.replica(), vote));
-        return new FoundingProof(Certificate.of(signers.values()), list);
+        return new BootstrapProof(Certificate.of(signers.values()), list);
     }
 
     private static Vote asIfBy(int replicaId, Vote vote) {
@@ -233,10 +235,10 @@ final class ByzantineStartup {
         return oracle.voters().sign(from, site.settings(from).identity(), kind, slot, digest);
     }
 
-    private List<StartFrame> founding(int from) {
-        FoundingProof proof = proofs.isEmpty() || random.below(2) == 0 ? falseProof(from) : random.pick(proofs);
+    private List<StartFrame> bootstrap(int from) {
+        BootstrapProof proof = proofs.isEmpty() || random.below(2) == 0 ? falseProof(from) : random.pick(proofs);
         return switch (random.below(6)) {
-            case 0 -> List.of(new StartFrame(FrameKind.FOUNDING, nonce()));
+            case 0 -> List.of(new StartFrame(FrameKind.BOOTSTRAP, nonce()));
             case 1, 2 ->
                 List.of(StartFrame.of(new Message.Decided(proof.decision(), Batch.of(List.of(proof.tokens())))));
             default -> propose(from, FIRST_SLOT);

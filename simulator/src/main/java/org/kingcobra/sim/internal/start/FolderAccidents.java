@@ -51,7 +51,7 @@ public final class FolderAccidents implements BootMachines {
         VOLUMES_BACK,
         OLD_COPIES,
         RECORDS_DAMAGED,
-        HISTORY_WITHOUT_FOUNDING,
+        HISTORY_WITHOUT_BOOTSTRAP,
         HISTORY_NAMED,
         RECONFIGURED
     }
@@ -175,10 +175,10 @@ public final class FolderAccidents implements BootMachines {
                 (random.below(2) == 0 ? IntStream.of(one) : most())
                         .forEach(replicaId ->
                                 mount(replicaId, boots.folder(replicaId).damaged(), "a damaged record"));
-            case HISTORY_WITHOUT_FOUNDING -> {
+            case HISTORY_WITHOUT_BOOTSTRAP -> {
                 correct().forEach(harmed::set); // Even one such folder makes a second history.
                 BootFolder recovered = BootFolder.EMPTY.startedIn(genesis.groupId());
-                most().forEach(replicaId -> mount(replicaId, recovered, "a log of a history without a founding"));
+                most().forEach(replicaId -> mount(replicaId, recovered, "a log of a history without a bootstrap"));
             }
             case HISTORY_NAMED -> {
                 IntStream.range(0, machines()).forEach(boots::end);
@@ -389,7 +389,7 @@ public final class FolderAccidents implements BootMachines {
     }
 
     @Override
-    public boolean setAside(int replicaId, Certificate vote) {
+    public boolean quarantineFiles(int replicaId, Certificate vote) {
         outdated.clear(replicaId);
         return true;
     }

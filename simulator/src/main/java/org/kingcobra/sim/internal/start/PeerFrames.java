@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.replica.FoundingProof;
+import org.kingcobra.bft.internal.replica.BootstrapProof;
 import org.kingcobra.bft.internal.wire.LinkHistory;
 import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.model.Digest;
@@ -61,7 +61,7 @@ final class PeerFrames {
                 ? Optional.of(new Digest(frame.getHistory()))
                 : Optional.empty();
         boolean isProven = historyId.isPresent()
-                && FoundingProof.decode(frame.getFounding())
+                && BootstrapProof.decode(frame.getBootstrap())
                         .filter(proof -> oracle.proves(proof, historyId.get()))
                         .isPresent();
         claims.put(peer, new Claim(historyId, isProven));
@@ -97,7 +97,9 @@ final class PeerFrames {
         return answers.values().stream().filter(confirms -> !confirms).count() > genesis.n() - genesis.quorum();
     }
 
-    /** Whether the founding holds this folder's token, or f+1 founders confirm it from their folders of the founding. */
+    /**
+     * Whether the bootstrap holds this folder's token, or f+1 founders confirm it from their folders of the bootstrap.
+     */
     boolean vouches(SortedMap<Integer, ByteString> founders) {
         return founders.containsKey(replicaId)
                 ? token.equals(founders.get(replicaId))

@@ -260,7 +260,7 @@ public final class SimBoots {
                         startup.onToken(from, site.settings(from).identity().id(), frame.payload(), nowMicros);
                     case WITNESS -> startup.onWitness(from, frame.witness(), nowMicros);
                     case HISTORY -> startup.onAnnouncement(from, frame.announcement(), nowMicros);
-                    default -> startup.onFounding(from, frame.payload(), nowMicros);
+                    default -> startup.onBootstrap(from, frame.payload(), nowMicros);
                 }
             });
         }
@@ -363,9 +363,9 @@ public final class SimBoots {
         }
 
         @Override
-        public void setAside(Certificate vote) {
-            check.setsAside(vote);
-            require(site.setAside(id, vote));
+        public void quarantineFiles(Certificate vote) {
+            check.quarantines(vote);
+            require(site.quarantineFiles(id, vote));
         }
 
         @Override

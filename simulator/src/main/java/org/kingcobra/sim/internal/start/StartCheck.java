@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.internal.replica.FoundingProof;
+import org.kingcobra.bft.internal.replica.BootstrapProof;
 import org.kingcobra.bft.internal.replica.Startup;
 import org.kingcobra.bft.internal.wire.BootRecord;
 import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
@@ -173,14 +173,14 @@ final class StartCheck {
                 LinkHistory own = frame.announcement();
                 expect(
                         own.getHistory().equals(record.getHistory())
-                                && own.getFounding().equals(record.getFounding()),
+                                && own.getBootstrap().equals(record.getBootstrap()),
                         "it announces another history or proof than its record holds");
                 owedAnnouncement.remove(peer);
             }
             default -> {
                 expect(
                         record.getVerdict() == Verdict.FIRST && historyId().isEmpty(),
-                        "it takes part in a founding, but is no confirmed first boot without a history");
+                        "it takes part in a bootstrap, but is no confirmed first boot without a history");
                 if (MessageCodec.decode(frame.payload()).orElseThrow() instanceof Message.VoteMessage sent
                         && sent.vote().replica() == id
                         && sent.vote().kind() != SignedKind.PROPOSE
@@ -206,13 +206,13 @@ final class StartCheck {
     }
 
     private void votes(Vote vote, boolean isCopy) {
-        boolean isLogged = record.getFoundingLogList().stream()
+        boolean isLogged = record.getBootstrapLogList().stream()
                 .flatMap(entry -> LogRecordCodec.decode(entry).stream())
                 .anyMatch(entry ->
                         (entry instanceof LogRecord.Wrote wrote && wrote.write().equals(vote))
                                 || (entry instanceof LogRecord.Accepted accepted
                                         && accepted.accept().equals(vote)));
-        expect(isLogged, "it sends a " + vote.kind() + " of the founding that is not on its disk");
+        expect(isLogged, "it sends a " + vote.kind() + " of the bootstrap that is not on its disk");
         if (!isCopy) {
             oracle.voted(record.getToken(), vote);
         }
@@ -240,8 +240,8 @@ final class StartCheck {
         } else {
             judges(changed.getVerdict());
             expect(
-                    changed.getFoundingLogCount() >= record.getFoundingLogCount(),
-                    "it drops its votes of the founding before it has a history");
+                    changed.getBootstrapLogCount() >= record.getBootstrapLogCount(),
+                    "it drops its votes of the bootstrap before it has a history");
         }
         boolean hasEntered = !changed.getHistory().equals(record.getHistory());
         record = changed;
@@ -253,12 +253,12 @@ final class StartCheck {
 
     /** The tokens in the record's proof, which must be true. */
     private Optional<SortedMap<Integer, ByteString>> founders(BootRecord changed) {
-        if (!changed.hasFounding()) {
+        if (!changed.hasBootstrap()) {
             return Optional.empty();
         }
-        Optional<FoundingProof> proof = FoundingProof.decode(changed.getFounding())
+        Optional<BootstrapProof> proof = BootstrapProof.decode(changed.getBootstrap())
                 .filter(stored -> oracle.proves(stored, new Digest(changed.getHistory())));
-        expect(proof.isPresent(), "it stores a proof by which no quorum has founded its history");
+        expect(proof.isPresent(), "it stores a proof by which no quorum has bootstrapped its history");
         proof.filter(stored -> !site.isByzantine(id)).ifPresent(stored -> oracle.believed(id, stored));
         return proof.flatMap(stored -> oracle.founders(stored.tokens()));
     }
@@ -345,9 +345,9 @@ final class StartCheck {
         return shownVotes.values().stream().anyMatch(vote -> site.hasForgotten(id, vote));
     }
 
-    void setsAside(Certificate vote) {
-        expect(site.hasForgotten(id, vote), "it sets its files aside for a vote that they do not lack");
-        expect(!mustStop(), "it sets its files aside, although it must stop and keep them");
+    void quarantines(Certificate vote) {
+        expect(site.hasForgotten(id, vote), "it quarantines its files for a vote that they do not lack");
+        expect(!mustStop(), "it quarantines its files, although it must stop and keep them");
     }
 
     private boolean mustStop() {
@@ -396,7 +396,7 @@ final class StartCheck {
         expect(!mustStop(), "it goes on, although a proven history has more than n-Q of the voters");
         expect(!isOutdated(), "it keeps its files, although a peer has shown a vote that they lack");
         expect(
-                record.hasFounding() || hasFailedToWrite || !peers.isProven(historyId),
+                record.hasBootstrap() || hasFailedToWrite || !peers.isProven(historyId),
                 "it does not adopt the proof of its history");
         long elsewhere = site.configuration().voters().stream()
                 .filter(peer -> peers.differs(peer, historyId))

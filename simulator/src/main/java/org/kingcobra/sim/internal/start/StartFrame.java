@@ -19,8 +19,8 @@ record StartFrame(FrameKind kind, ByteString payload) {
         return new StartFrame(FrameKind.HISTORY, announcement.toByteString());
     }
 
-    static StartFrame of(Message founding) {
-        return new StartFrame(FrameKind.FOUNDING, MessageCodec.encode(founding));
+    static StartFrame of(Message bootstrap) {
+        return new StartFrame(FrameKind.BOOTSTRAP, MessageCodec.encode(bootstrap));
     }
 
     LinkWitness witness() {

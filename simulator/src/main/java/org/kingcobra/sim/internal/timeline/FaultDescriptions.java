@@ -100,7 +100,7 @@ final class FaultDescriptions implements Fault.Cases<String> {
 
     @Override
     public String byzantine(Fault.Byzantine fault) {
-        return name(fault.replicaId()) + " is Byzantine: " + NodeNames.words(fault.behaviour());
+        return name(fault.replicaId()) + " is Byzantine: " + NodeNames.words(fault.behavior());
     }
 
     @Override

@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.random.RandomStream;
@@ -41,7 +41,7 @@ final class ByzantineFixture implements Environment {
     private final Membership membership;
     final List<TransferMessage> sent = new ArrayList<>();
     final List<Message> ordering = new ArrayList<>();
-    final Set<Behaviour> told = EnumSet.noneOf(Behaviour.class);
+    final Set<Behavior> told = EnumSet.noneOf(Behavior.class);
     Optional<StateImage> state = Optional.empty();
 
     ByzantineFixture(long seed, int replicas) {
@@ -131,8 +131,8 @@ final class ByzantineFixture implements Environment {
     }
 
     @Override
-    public void misbehaved(Behaviour behaviour) {
-        told.add(behaviour);
+    public void misbehaved(Behavior behavior) {
+        told.add(behavior);
     }
 
     @Override

@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Up to f replicas with several behaviours that begin and end at any time, while links are cut and restored. */
+/** Up to f replicas with several behaviors that begin and end at any time, while links are cut and restored. */
 class ByzantineReplicaTest {
     private static final int SEEDS = 30;
     private static final long SOON_MICROS = 3_000_000;
@@ -18,7 +18,7 @@ class ByzantineReplicaTest {
 
     @Test
     @Tag("full")
-    void anyBehavioursOfAnyFReplicasAreSurvived() {
+    void anyBehaviorsOfAnyFReplicasAreSurvived() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             survives(seed);
         }
@@ -47,10 +47,10 @@ class ByzantineReplicaTest {
         int first = random.below(replicas);
         for (int faulty = 0; faulty < new GroupSize(replicas).f(); faulty++) {
             int replicaId = (first + faulty) % replicas;
-            for (int misbehaviour = random.below(4); misbehaviour >= 0; misbehaviour--) {
+            for (int misbehavior = random.below(4); misbehavior >= 0; misbehavior--) {
                 long from = random.below(3) == 0 ? random.exponential(SOON_MICROS / 10) : 0;
                 long to = random.below(3) == 0 ? from + random.exponential(SOON_MICROS) : TestCluster.FOREVER_MICROS;
-                cluster.misbehavesBetween(replicaId, random.pick(Behaviour.class), from, to);
+                cluster.misbehavesBetween(replicaId, random.pick(Behavior.class), from, to);
             }
         }
         cut(cluster, replicas, random);

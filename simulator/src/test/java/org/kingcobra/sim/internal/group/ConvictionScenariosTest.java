@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent.Sent;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
@@ -65,16 +65,16 @@ class ConvictionScenariosTest {
 
     @ParameterizedTest
     @EnumSource(names = {"EQUIVOCATOR", "RECANTING", "FORGER", "DOUBLE_VOTER", "FALSE_REPLIES", "EVASIVE_REPLIES"})
-    void eachProvableBehaviourEndsInAReplacementWhileClientsWork(Behaviour behaviour) {
+    void eachProvableBehaviorEndsInAReplacementWhileClientsWork(Behavior behavior) {
         for (int seed = 0; seed < TestCluster.seeds(2); seed++) {
-            Scenario scenario = scenario(4, 1, seed, List.of(new Fault.Byzantine(0, THROUGHOUT, behaviour)));
+            Scenario scenario = scenario(4, 1, seed, List.of(new Fault.Byzantine(0, THROUGHOUT, behavior)));
             assertTrue(run(scenario).marks().has(Mark.STANDBY_TOOK_OVER), scenario::toString);
         }
     }
 
     @Test
     void silenceConvictsNobody() {
-        SimReport report = run(scenario(4, 1, 1, List.of(new Fault.Byzantine(0, THROUGHOUT, Behaviour.SILENT))));
+        SimReport report = run(scenario(4, 1, 1, List.of(new Fault.Byzantine(0, THROUGHOUT, Behavior.SILENT))));
         assertFalse(report.marks().has(Mark.REPLICA_CONVICTED));
     }
 
@@ -85,7 +85,7 @@ class ConvictionScenariosTest {
                 new Fault.Crash(4, 1, CrashPoint.AT_ONCE),
                 new Fault.Restart(4, 100_000, DiskOutcome.SYNCED_PREFIX),
                 new Fault.OneWay(THROUGHOUT, List.of(4), List.of(2)),
-                new Fault.Byzantine(0, THROUGHOUT, Behaviour.FALSE_REPLIES));
+                new Fault.Byzantine(0, THROUGHOUT, Behavior.FALSE_REPLIES));
         TreeSet<Long> voteMicros = new TreeSet<>();
         run(scenario(4, 1, 1, faults).with(new ClientLoad(1, 60, 1, 100_000)), event -> {
             if (event instanceof Sent sentEvent
@@ -102,7 +102,7 @@ class ConvictionScenariosTest {
     void theSecondStandbyTakesOverWhileTheFirstIsDown() {
         Set<Integer> voters = new TreeSet<>();
         List<Fault> faults = List.of(
-                new Fault.Crash(4, 1, CrashPoint.AT_ONCE), new Fault.Byzantine(0, THROUGHOUT, Behaviour.FALSE_REPLIES));
+                new Fault.Crash(4, 1, CrashPoint.AT_ONCE), new Fault.Byzantine(0, THROUGHOUT, Behavior.FALSE_REPLIES));
         run(scenario(4, 2, 1, faults), event -> {
             if (event instanceof Sent sentEvent
                     && sentEvent.message() instanceof SimMessage.Ordering sent
@@ -117,7 +117,7 @@ class ConvictionScenariosTest {
     @Test
     void aConvictedReplicaDoesNotLeadAgainHoweverOftenItRejoins() {
         List<Fault> faults =
-                new ArrayList<>(List.of(new Fault.Byzantine(0, new TimeSpan(0, 200_000), Behaviour.FORGER)));
+                new ArrayList<>(List.of(new Fault.Byzantine(0, new TimeSpan(0, 200_000), Behavior.FORGER)));
         for (long at = 1_000_000; at < 9_000_000; at += 1_000_000) {
             faults.add(new Fault.Crash(0, at, CrashPoint.AT_ONCE));
             faults.add(new Fault.Restart(0, at + 1_000, DiskOutcome.LOST_DIRECTORY));

@@ -11,7 +11,7 @@ import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.SimEvent.Signed;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
@@ -82,6 +82,6 @@ class DrawsTest {
         SimReport report =
                 run("1:counter:" + SETTINGS + "1.4.1.1000000:5000000:within:byz,1,0-ever,FORGED_LINKS", event -> {});
 
-        assertTrue(report.behaviours().getOrDefault(Behaviour.FORGED_LINKS, 0L) >= 4, "it has forged too few links");
+        assertTrue(report.behaviors().getOrDefault(Behavior.FORGED_LINKS, 0L) >= 4, "it has forged too few links");
     }
 }

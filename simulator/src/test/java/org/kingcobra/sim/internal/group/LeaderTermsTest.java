@@ -19,7 +19,7 @@ import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.SimEvent.Sent;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -188,15 +188,15 @@ class LeaderTermsTest {
     @ParameterizedTest
     @EnumSource(names = {"CLINGING_LEADER", "USURPER", "FALSE_SUSPICION"})
     @Tag("full")
-    void aFaultyReplicaLeadsOnlyInItsTurn(Behaviour behaviour) {
+    void aFaultyReplicaLeadsOnlyInItsTurn(Behavior behavior) {
         Run run = new Run(1, SETTINGS);
         RunChecks checks = new RunChecks(run.group);
         run.group.observe(checks);
         run.group.setFaulty(2);
         ByzantineReplicas byzantine = new ByzantineReplicas(run.group);
-        byzantine.misbehave(2, behaviour, 0, TestCluster.FOREVER_MICROS);
+        byzantine.misbehave(2, behavior, 0, TestCluster.FOREVER_MICROS);
         run.forTerms(5);
-        assertTrue(byzantine.effects().containsKey(behaviour));
+        assertTrue(byzantine.effects().containsKey(behavior));
         assertEquals(List.of(), checks.found());
         assertEquals(List.of(0, 1, 2, 3, 0), run.leaders.subList(0, 5));
         run.assertFullTerms(TERM_MICROS * 3 / 2 + 15 * DELAY_MICROS);

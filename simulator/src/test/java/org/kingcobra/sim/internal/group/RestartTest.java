@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
@@ -129,7 +129,7 @@ class RestartTest {
         for (long seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             Trial trial = Trial.of(seed, HARMLESS);
             int faulty = (int) (seed % REPLICAS);
-            trial.faults().add(new Fault.Byzantine(faulty, TimeSpan.ever(), Behaviour.EQUIVOCATOR));
+            trial.faults().add(new Fault.Byzantine(faulty, TimeSpan.ever(), Behavior.EQUIVOCATOR));
             run(trial.restarts(8).restartsOfAll(1).scenario(seed), Set.of(faulty));
         }
     }

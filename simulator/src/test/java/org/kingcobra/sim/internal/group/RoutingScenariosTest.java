@@ -26,7 +26,7 @@ import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.SimEvent.Blamed;
 import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.check.SimEvent.Signed;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -102,9 +102,9 @@ class RoutingScenariosTest {
         assertEquals(List.of(), group.violations());
     }
 
-    private void misbehave(int replica, Behaviour behaviour) {
+    private void misbehave(int replica, Behavior behavior) {
         group.setFaulty(replica);
-        new ByzantineReplicas(group).misbehave(replica, behaviour, FAULT_MICROS, TimeSpan.EVER_MICROS);
+        new ByzantineReplicas(group).misbehave(replica, behavior, FAULT_MICROS, TimeSpan.EVER_MICROS);
     }
 
     private void assertMostEnvelopesWentToTheLeaderAlone() {
@@ -154,7 +154,7 @@ class RoutingScenariosTest {
 
     @Test
     void aReplicaThatBeginsToAnswerFalselyIsNamedAlthoughOnlyTwoAnswerAtFirst() {
-        misbehave(3, Behaviour.FALSE_REPLIES);
+        misbehave(3, Behavior.FALSE_REPLIES);
 
         run();
 
@@ -171,8 +171,8 @@ class RoutingScenariosTest {
     @ParameterizedTest
     @Tag("full")
     @EnumSource(names = {"FALSE_HINTS", "SILENT_REPLIER", "UNSIGNED_REPLIES"})
-    void aFaultyFollowerNeitherSteersNorSlowsTheClients(Behaviour behaviour) {
-        misbehave(2, behaviour);
+    void aFaultyFollowerNeitherSteersNorSlowsTheClients(Behavior behavior) {
+        misbehave(2, behavior);
 
         run();
 
@@ -185,8 +185,8 @@ class RoutingScenariosTest {
     @ParameterizedTest
     @Tag("full")
     @EnumSource(names = {"FALSE_HINTS", "DROPS_REQUESTS"})
-    void aLeaderThatRedirectsOrDropsRequestsCausesNoRetry(Behaviour behaviour) {
-        misbehave(0, behaviour);
+    void aLeaderThatRedirectsOrDropsRequestsCausesNoRetry(Behavior behavior) {
+        misbehave(0, behavior);
 
         run();
 

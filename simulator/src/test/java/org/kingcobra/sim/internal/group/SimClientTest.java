@@ -22,7 +22,7 @@ import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Blamed;
 import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.check.SimEvent.Signed;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -107,7 +107,7 @@ class SimClientTest {
     @Test
     void oneReplicaThatSignsWrongAnswersIsNotBelievedAndNamed() {
         group.setFaulty(3);
-        new ByzantineReplicas(group).misbehave(3, Behaviour.FALSE_REPLIES, 0, TimeSpan.EVER_MICROS);
+        new ByzantineReplicas(group).misbehave(3, Behavior.FALSE_REPLIES, 0, TimeSpan.EVER_MICROS);
         runWell();
         assertTrue(blamed.stream().anyMatch(ReplicaFault::isProof));
         assertTrue(blamed.stream().allMatch(fault -> fault.replica() == 3));
@@ -120,7 +120,7 @@ class SimClientTest {
         ByzantineReplicas byzantine = new ByzantineReplicas(group);
         for (int replicaId : faulty) {
             group.setFaulty(replicaId);
-            byzantine.misbehave(replicaId, Behaviour.EVASIVE_REPLIES, 0, TimeSpan.EVER_MICROS);
+            byzantine.misbehave(replicaId, Behavior.EVASIVE_REPLIES, 0, TimeSpan.EVER_MICROS);
         }
         assertTrue(group.run(HOUR_MICROS), group.toString());
         group.settle(group.nowMicros() + MINUTE_MICROS);

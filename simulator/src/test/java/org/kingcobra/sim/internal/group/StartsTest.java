@@ -37,13 +37,13 @@ class StartsTest {
     }
 
     @Test
-    void aReplicaSetsAnOldCopyOfItsFolderAsideAndRejoins() {
+    void aReplicaQuarantinesAnOldCopyOfItsFolderAndRejoins() {
         SimReport report = Simulation.run(
                 Scenario.parse("v2:4:1:counter:2.4.16.1048576.256.200000.50000.500000:1.40.1.200000:12000000:"
                         + "within.EMPTY:crash,2,6000000+restart,2,6100000,OLD_COPY"));
 
         assertEquals(List.of(), report.violations());
-        assertEquals(1, report.marks().count(Mark.OUTDATED_FOLDER_SET_ASIDE));
+        assertEquals(1, report.marks().count(Mark.OUTDATED_FOLDER_QUARANTINED));
         assertTrue(report.marks().count(Mark.MEMBERSHIP_CHANGED) > 0);
     }
 }

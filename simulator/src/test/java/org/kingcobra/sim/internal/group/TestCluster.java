@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.byzantine.TwinScenario;
@@ -47,7 +47,7 @@ public final class TestCluster {
     private final NumberedOperations requested;
     private final VoteRecorder said = new VoteRecorder();
     private final StateRecorder states = new StateRecorder();
-    private final ByzantineRecorder behaviours = new ByzantineRecorder();
+    private final ByzantineRecorder behaviors = new ByzantineRecorder();
     private final RogueClients rogues;
     private final TreeSet<Integer> guilty = new TreeSet<>();
     private final TreeSet<Integer> gone = new TreeSet<>();
@@ -72,7 +72,7 @@ public final class TestCluster {
         group.observe(checks);
         group.observe(said);
         group.observe(states);
-        group.observe(behaviours);
+        group.observe(behaviors);
         byzantine = new ByzantineReplicas(group);
         rogues = new RogueClients(group, requested);
     }
@@ -92,16 +92,16 @@ public final class TestCluster {
         return this;
     }
 
-    public TestCluster behaviours(int replicaId, Behaviour... behaviours) {
-        for (Behaviour behaviour : behaviours) {
-            misbehavesBetween(replicaId, behaviour, 0, FOREVER_MICROS);
+    public TestCluster behaviors(int replicaId, Behavior... behaviors) {
+        for (Behavior behavior : behaviors) {
+            misbehavesBetween(replicaId, behavior, 0, FOREVER_MICROS);
         }
         return this;
     }
 
-    public TestCluster misbehavesBetween(int replicaId, Behaviour behaviour, long fromMicros, long toMicros) {
+    public TestCluster misbehavesBetween(int replicaId, Behavior behavior, long fromMicros, long toMicros) {
         blame(replicaId);
-        byzantine.misbehave(replicaId, behaviour, fromMicros, toMicros);
+        byzantine.misbehave(replicaId, behavior, fromMicros, toMicros);
         return this;
     }
 
@@ -201,7 +201,7 @@ public final class TestCluster {
         group.setFaulty(replicaId);
     }
 
-    /** Sends a message in a replica's name, past its behaviours. */
+    /** Sends a message in a replica's name, past its behaviors. */
     public void say(int from, int to, Message message) {
         blame(from);
         group.network().transmit(from, to, new SimMessage.Ordering(message));
@@ -258,18 +258,18 @@ public final class TestCluster {
     }
 
     /** The messages of faulty replicas, and their consequences. */
-    public ByzantineRecorder behaviours() {
-        return behaviours;
+    public ByzantineRecorder behaviors() {
+        return behaviors;
     }
 
-    /** How often the behaviour took effect. */
-    public long behaviours(Behaviour behaviour) {
-        return byzantine.effects().getOrDefault(behaviour, 0L);
+    /** How often the behavior took effect. */
+    public long behaviors(Behavior behavior) {
+        return byzantine.effects().getOrDefault(behavior, 0L);
     }
 
-    /** Demands that behaviours of all these kinds took effect. */
-    public TestCluster misbehaved(Behaviour... behaviours) {
-        assertTrue(byzantine.effects().keySet().containsAll(List.of(behaviours)), () -> "only " + byzantine.effects());
+    /** Demands that behaviors of all these kinds took effect. */
+    public TestCluster misbehaved(Behavior... behaviors) {
+        assertTrue(byzantine.effects().keySet().containsAll(List.of(behaviors)), () -> "only " + byzantine.effects());
         return this;
     }
 
@@ -402,7 +402,7 @@ public final class TestCluster {
     }
 
     public Set<Integer> accused() {
-        return behaviours.accused();
+        return behaviors.accused();
     }
 
     public Digest traceHash() {

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
@@ -71,10 +71,10 @@ final class Adversary {
             return new Fault.Byzantine(
                     byzantine.replicaId() % founders,
                     fault.during(),
-                    FaultEpisodes.supports(fault) ? byzantine.behaviour() : Behaviour.EQUIVOCATOR);
+                    FaultEpisodes.supports(fault) ? byzantine.behavior() : Behavior.EQUIVOCATOR);
         }
         return fault instanceof Fault.Twins twins
-                ? new Fault.Byzantine(twins.replicaId() % founders, fault.during(), Behaviour.DOUBLE_VOTER)
+                ? new Fault.Byzantine(twins.replicaId() % founders, fault.during(), Behavior.DOUBLE_VOTER)
                 : fault;
     }
 

@@ -148,7 +148,7 @@ final class BackupChecks {
 
     private Backups.Backup take(Path file) throws IOException, InterruptedException {
         return new BackupTaker(
-                        GroupRecord.of(group.founding()),
+                        GroupRecord.of(group.initialConfig()),
                         Optional.of(group.historyId()).filter(unused -> random.below(2) == 0),
                         new SimDonors(Set.of()),
                         Long.MAX_VALUE)
@@ -166,7 +166,7 @@ final class BackupChecks {
 
     private void requireNoBackup(Path file, Set<Integer> unreachable, String when)
             throws IOException, InterruptedException {
-        Set<Path> before = Set.copyOf(MoreFiles.listFiles(group.founding().keyFolder()));
+        Set<Path> before = Set.copyOf(MoreFiles.listFiles(group.initialConfig().keyFolder()));
         try {
             new BackupTaker(
                             GroupRecord.of(group.config()),
@@ -177,7 +177,7 @@ final class BackupChecks {
         } catch (IOException e) {
             InvariantViolationException.unless(
                     before.equals(
-                            Set.copyOf(MoreFiles.listFiles(group.founding().keyFolder()))),
+                            Set.copyOf(MoreFiles.listFiles(group.initialConfig().keyFolder()))),
                     TRUE_RECORDS,
                     "a failed backup leaves or removes a file");
             return;
@@ -219,7 +219,9 @@ final class BackupChecks {
         StoredGroup stored = random.below(2) == 0
                 ? new StoredGroup(source)
                 : new StoredGroup(
-                        List.of(source), Optional.of(GroupRecord.of(group.founding())), Optional.of(group.historyId()));
+                        List.of(source),
+                        Optional.of(GroupRecord.of(group.initialConfig())),
+                        Optional.of(group.historyId()));
 
         StoredGroup.Restored restored = stored.restore(mounts);
         Configuration newest = stored.group().chain().newest();
@@ -281,8 +283,8 @@ final class BackupChecks {
     private void copyFolder(ScriptedReplica machine, Path folder, boolean isDamaged) throws IOException {
         Map<Path, ByteString> files = new TreeMap<>(
                 Map.of(folder.resolve(GroupRecord.FILE), machine.record().toFile()));
-        // A replica that distrusts its files moves them aside, and a recovery must still find them.
-        Path log = random.below(3) == 0 ? folder.resolve("set-aside/1") : folder;
+        // A replica that distrusts its files quarantines them, and a recovery must still find them.
+        Path log = random.below(3) == 0 ? folder.resolve("quarantine/1") : folder;
         machine.disk.files().forEach(name -> files.putIfAbsent(log.resolve(name), machine.disk.read(name)));
         machine.disk
                 .tileFiles()
@@ -303,7 +305,7 @@ final class BackupChecks {
         Path own = lostFolders.resolve("recovered");
         copyFolder(random.pick(group.machines), own, /* isDamaged= */ false);
         checkSource(own, group.oracle.reference().sequence());
-        Succession from = group.founding().succession().orElseThrow();
+        Succession from = group.initialConfig().succession().orElseThrow();
         long chosen = new StoredGroup(
                         List.of(lostFolders), Optional.of(GroupRecord.of(from.predecessor())), Optional.empty())
                 .sequence();

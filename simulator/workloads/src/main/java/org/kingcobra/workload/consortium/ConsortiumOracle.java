@@ -45,8 +45,8 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
-import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.ReadEvents;
@@ -137,7 +137,7 @@ final class ConsortiumOracle {
         return reference;
     }
 
-    /** The batches since the founding, without those that a recovery has dropped. */
+    /** The batches since the bootstrap, without those that a recovery has dropped. */
     NavigableMap<Long, Outcome> outcomes() {
         return Collections.unmodifiableNavigableMap(outcomes);
     }
@@ -260,11 +260,11 @@ final class ConsortiumOracle {
     }
 
     /** Checks {@code release-is-compatible}: a replica must refuse the newest state if it has such a release. */
-    void checkUnfit(GroupConfig group, List<Mount> release, String what) throws MalformedStateException {
+    void checkIncompatible(GroupConfig group, List<Mount> release, String what) throws MalformedStateException {
         try {
             HistoryReplay.executorOf(group, release)
                     .restore(reference.snapshot().copy());
-        } catch (UnfitServicesException e) {
+        } catch (IncompatibleServicesException e) {
             return;
         }
         throw new InvariantViolationException(RELEASE_IS_COMPATIBLE, "a replica would start with " + what);

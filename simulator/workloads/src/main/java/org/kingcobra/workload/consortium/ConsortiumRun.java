@@ -45,7 +45,7 @@ import org.kingcobra.workload.consortium.FactoringApi.Offer;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
 /**
- * Simulates the whole lifecycle of one consortium. The parties found a group from their cards, and f of them are
+ * Simulates the whole lifecycle of one consortium. The parties bootstrap a group from their cards, and f of them are
  * hostile. Some {@link Milestone}s then happen in a random order, with daily business before, within and after each. A
  * recovery may interrupt each background job.
  */
@@ -126,7 +126,7 @@ final class ConsortiumRun implements AutoCloseable {
                 + (hasCommerce ? Commerce.KEYS_PER_PARTY : 0)
                 + (random.below(12) == 0 ? 2 * ResourceExhaustionAttack.KEYS : 0);
         Map<String, Identity> founders = Maps.toMap(names, cards.keys::identity);
-        GroupConfig config = cards.signAll(founders, GroupDriver.FOUNDED)
+        GroupConfig config = cards.signAll(founders, GroupDriver.BOOTSTRAPPED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
                 .withHistory(Digest.hasher().add(seed).digest());
         oracle = new ConsortiumOracle(config, hasCommerce, marks);
@@ -176,7 +176,7 @@ final class ConsortiumRun implements AutoCloseable {
         settings.check(group);
         erasure.check(group);
         new PermitChecks(group, business).run();
-        tryUnfitReleases();
+        tryIncompatibleReleases();
         if (random.below(2) == 0) {
             tell("audit");
             histories().audit();
@@ -267,7 +267,8 @@ final class ConsortiumRun implements AutoCloseable {
                     BOUNDED_RESOURCES,
                     "the retention keeps batch %s",
                     machine.history.firstBatch());
-            long next = oracle.reference().sequence() + group.founding().rules().checkpointInterval();
+            long next = oracle.reference().sequence()
+                    + group.initialConfig().rules().checkpointInterval();
             group.await(
                     "a later checkpoint",
                     () -> oracle.reference().sequence() > next,
@@ -324,8 +325,8 @@ final class ConsortiumRun implements AutoCloseable {
     }
 
     private void found() {
-        tell("founding by " + business.partyKeys.keySet() + ", with the hostile parties " + group.forger.parties);
-        for (ScriptedReplica machine : group.addMachines(group.founding().chain())) {
+        tell("bootstrap by " + business.partyKeys.keySet() + ", with the hostile parties " + group.forger.parties);
+        for (ScriptedReplica machine : group.addMachines(group.initialConfig().chain())) {
             FirstBoot.init(machine.disk);
             machine.disk.settle();
             machine.start();
@@ -384,14 +385,15 @@ final class ConsortiumRun implements AutoCloseable {
         mayRecover("the backfills and migrations");
     }
 
-    private void tryUnfitReleases() throws MalformedStateException {
+    private void tryIncompatibleReleases() throws MalformedStateException {
         if (release > 1) {
-            oracle.checkUnfit(group.config(), oracle.release(release - 1), "an older release");
+            oracle.checkIncompatible(group.config(), oracle.release(release - 1), "an older release");
         }
-        oracle.checkUnfit(group.config(), oracle.release(release).subList(0, 2), "a release that lacks a service");
+        oracle.checkIncompatible(
+                group.config(), oracle.release(release).subList(0, 2), "a release that lacks a service");
         for (Hotfix hotfix : Hotfix.values()) {
             if (hotfix.changesDeclarations() && random.below(3) == 0) {
-                oracle.checkUnfit(group.config(), oracle.release(release, hotfix), "the hotfix " + hotfix);
+                oracle.checkIncompatible(group.config(), oracle.release(release, hotfix), "the hotfix " + hotfix);
             }
         }
     }
@@ -546,7 +548,7 @@ final class ConsortiumRun implements AutoCloseable {
 
     private void recover() throws IOException, InterruptedException, MalformedStateException {
         GroupDriver lost = group;
-        GroupConfig.Rules rules = random.below(3) == 0 ? lost.founding().rules() : drawRules();
+        GroupConfig.Rules rules = random.below(3) == 0 ? lost.initialConfig().rules() : drawRules();
         group = recoveries.recover(lost, rules, this::trade);
         settings.checkSuccessor(lost, rules, group);
     }

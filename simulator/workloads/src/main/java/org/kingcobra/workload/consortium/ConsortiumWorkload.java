@@ -124,7 +124,7 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
                     consortium.oracle.reference().chainHead(),
                     marks,
                     consortium.adversary.faults.counts(),
-                    consortium.adversary.faults.behaviours(),
+                    consortium.adversary.faults.behaviors(),
                     consortium.nowMicros(),
                     consortium.oracle.answers());
         }

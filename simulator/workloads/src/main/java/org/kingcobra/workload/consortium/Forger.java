@@ -92,7 +92,7 @@ final class Forger {
     /** The party keeps the key of its replica after the expulsion. */
     void keepKeyOf(ScriptedReplica machine) {
         expelled = Optional.of(machine)
-                .filter(old -> group.founding().genesis().replicas().contains(old.key.id()));
+                .filter(old -> group.initialConfig().genesis().replicas().contains(old.key.id()));
     }
 
     private Membership membership() {

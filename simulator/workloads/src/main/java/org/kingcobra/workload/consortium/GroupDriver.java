@@ -45,8 +45,8 @@ import org.kingcobra.sim.random.RandomStream;
 
 /** Acts as the clients and operators of one simulated group, from its bootstrap or recovery on. Each call waits in virtual time. */
 final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
-    /** The wall clock at the founding: the beginning of 2020. A recovery refuses cards from the real future. */
-    static final Instant FOUNDED = Instant.ofEpochSecond(1_577_836_800);
+    /** The wall clock at the bootstrap: the beginning of 2020. A recovery refuses cards from the real future. */
+    static final Instant BOOTSTRAPPED = Instant.ofEpochSecond(1_577_836_800);
 
     private static final long STEP_MICROS = 10_000;
     private static final int PARTITION_MICROS_MAX = 3_000_000;
@@ -66,19 +66,19 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     /** The voters, learners and standbys. During a change it also has the replicas that leave. */
     final List<ScriptedReplica> machines = new ArrayList<>();
 
-    private final GroupConfig founding;
+    private final GroupConfig initialConfig;
     private BiConsumer<ScriptedReplica, BatchOutcome> listener = (machine, batch) -> {};
     private List<String> silent = List.of();
     private long silentAfterBatch;
 
-    /** @param founding its key folder takes all files of this group */
+    /** @param initialConfig its key folder takes all files of this group */
     GroupDriver(
-            GroupConfig founding,
+            GroupConfig initialConfig,
             Adversary adversary,
             PartyCardFactory cards,
             ConsortiumOracle oracle,
             RandomStream random) {
-        this.founding = founding;
+        this.initialConfig = initialConfig;
         this.cards = cards;
         this.keys = cards.keys;
         this.adversary = adversary;
@@ -87,32 +87,32 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
         this.forger = new Forger(this, List.copyOf(adversary.parties.values()));
         this.cluster = new ScriptedGroup(
                 random.nextLong(),
-                new ScriptedGroup.Setup(founding, keys, SettingChecks.STORABLE_MEBIBYTES),
+                new ScriptedGroup.Setup(initialConfig, keys, SettingChecks.STORABLE_MEBIBYTES),
                 this,
                 adversary.faults);
     }
 
     Digest id() {
-        return founding.genesis().groupId();
+        return initialConfig.genesis().groupId();
     }
 
     Digest historyId() {
-        return founding.historyId().orElseThrow();
+        return initialConfig.historyId().orElseThrow();
     }
 
     /** The {@code group.yaml} of the first day. */
-    GroupConfig founding() {
-        return founding;
+    GroupConfig initialConfig() {
+        return initialConfig;
     }
 
     /** The {@code group.yaml} with all configurations so far. */
     GroupConfig config() {
-        return founding.withChain(oracle.reference().configurations());
+        return initialConfig.withChain(oracle.reference().configurations());
     }
 
     /** A path that no file has. */
     Path newPath() {
-        return founding.keyFolder().resolve(Long.toHexString(random.nextLong()));
+        return initialConfig.keyFolder().resolve(Long.toHexString(random.nextLong()));
     }
 
     /** The newest configuration, which may not have begun yet. */
@@ -262,7 +262,9 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
     /** Orders a clock reading of each replica that votes and is not silent. A hostile one reports any time. */
     void advanceClocks(long micros) {
         long now = micros
-                + Math.max(oracle.reference().agreedTimeMicros(), TimeUnit.SECONDS.toMicros(FOUNDED.getEpochSecond()));
+                + Math.max(
+                        oracle.reference().agreedTimeMicros(),
+                        TimeUnit.SECONDS.toMicros(BOOTSTRAPPED.getEpochSecond()));
         order(voters().stream()
                 .filter(machine -> (machine.isVoting() || adversary.faults.isRunning()) && !isSilent(machine.party))
                 .map(machine -> sign(

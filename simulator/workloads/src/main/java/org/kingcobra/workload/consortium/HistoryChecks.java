@@ -144,7 +144,7 @@ final class HistoryChecks {
         checkSizes(folder);
         Audit whole = replay(
                 random.below(3) == 0 ? List.of(damaged, folder) : List.of(folder),
-                random.pick(List.of(group.config(), group.founding())),
+                random.pick(List.of(group.config(), group.initialConfig())),
                 HistoryReplay.TO_THE_END,
                 Hotfix.NONE);
         InvariantViolationException.unless(
@@ -181,7 +181,8 @@ final class HistoryChecks {
 
     /** A replica signs any batch of its group again as it would have signed it then, and no other. */
     private void checkAttestation(ScriptedReplica machine) {
-        long after = group.founding().succession().map(Succession::sequence).orElse(0L);
+        long after =
+                group.initialConfig().succession().map(Succession::sequence).orElse(0L);
         BatchOutcome batch = random.pick(group.oracle.outcomes().tailMap(after, false).values().stream()
                 .map(ConsortiumOracle.Outcome::execution)
                 .filter(each -> !each.leaves().isEmpty())
@@ -239,7 +240,7 @@ final class HistoryChecks {
                     .mapToLong(HistoryBatchProto::getSerializedSize)
                     .sum();
             InvariantViolationException.unless(
-                    earlierBytes < 32L * group.founding().rules().pageBytes(),
+                    earlierBytes < 32L * group.initialConfig().rules().pageBytes(),
                     BOUNDED_RESOURCES,
                     "a history file goes on after %s bytes",
                     earlierBytes);
@@ -254,7 +255,7 @@ final class HistoryChecks {
             }
         }
         // A restarted replica learns of a checkpoint only when it writes one, so the newest may not count yet.
-        long covered = checkpoint - 3L * group.founding().rules().checkpointInterval();
+        long covered = checkpoint - 3L * group.initialConfig().rules().checkpointInterval();
         InvariantViolationException.unless(
                 uncompactedEnds.headSet(covered).isEmpty(),
                 BOUNDED_RESOURCES,
@@ -274,7 +275,7 @@ final class HistoryChecks {
                         .replace(group.historyId().toString(), otherId.toString())));
         long last = group.oracle.reference().sequence();
         replay(List.of(other, folder), group.config(), last, Hotfix.NONE);
-        if (group.founding().succession().isPresent()) {
+        if (group.initialConfig().succession().isPresent()) {
             return; // The group.yaml of a recovered group can name only one history.
         }
         try {

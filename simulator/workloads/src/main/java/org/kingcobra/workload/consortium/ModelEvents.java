@@ -40,7 +40,7 @@ final class ModelEvents {
         recovered.set(Optional.of(position(all.size())));
     }
 
-    /** All events since the founding, retained or not. */
+    /** All events since the bootstrap, retained or not. */
     List<ReadEvents.Event> all() {
         return Collections.unmodifiableList(all);
     }

@@ -9,7 +9,10 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 
-/** Every change of the models since the founding. A refusal takes back a command, and a recovery the batches after its backup. */
+/**
+ * Every change of the models since the bootstrap. A refusal takes back a command, and a recovery the batches after its
+ * backup.
+ */
 public final class ModelJournal {
     private final ArrayDeque<Runnable> undos = new ArrayDeque<>();
 

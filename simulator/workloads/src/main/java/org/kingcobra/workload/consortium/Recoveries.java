@@ -28,7 +28,10 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The group is lost some time after a copy was made. The honest parties found its successor on that copy, with new cards. */
+/**
+ * The group is lost some time after a copy was made. The honest parties bootstrap its successor on that copy, with new
+ * cards.
+ */
 final class Recoveries {
     /** A history folder of each lost group. */
     final List<Path> lostHistories = new ArrayList<>();
@@ -56,7 +59,7 @@ final class Recoveries {
         histories.awaitComplete();
         if (random.below(6) == 0
                 && lost.oracle.reference().sequence()
-                        > 2L * lost.founding().rules().checkpointInterval()) {
+                        > 2L * lost.initialConfig().rules().checkpointInterval()) {
             histories.audit();
         }
         Path history = random.pick(lost.machines).history.folder();
@@ -69,7 +72,10 @@ final class Recoveries {
         List<Path> honest = new ArrayList<>(Files.isDirectory(source) ? List.of() : List.of(source));
         if (honest.isEmpty() || !later.isEmpty()) {
             honest.add(0, lost.newPath());
-            new LostGroup(List.of(source), Optional.of(lost.founding()), lost.oracle.release(lost.oracle.version()))
+            new LostGroup(
+                            List.of(source),
+                            Optional.of(lost.initialConfig()),
+                            lost.oracle.release(lost.oracle.version()))
                     .convert(later, honest.get(0), warning -> {});
         }
         if (random.below(4) == 0) {
@@ -126,7 +132,7 @@ final class Recoveries {
             GroupDriver lost, List<Path> backups, Consortium parties, GroupConfig.Rules rules) throws IOException {
         return new PartyRecovery(
                 backups,
-                Backups.OldGroup.of(lost.founding()),
+                Backups.OldGroup.of(lost.initialConfig()),
                 parties,
                 rules,
                 lost.oracle.release(lost.oracle.version()),
@@ -170,7 +176,7 @@ final class Recoveries {
                     lost,
                     backups,
                     lost.cards.signAll(keys, lost.agreedTime()),
-                    lost.founding().rules());
+                    lost.initialConfig().rules());
         } catch (IOException e) {
             return;
         }

@@ -115,7 +115,7 @@ final class RelayChecks implements ReplicaKeys {
                                 ProofFile.Kind.RECEIPT, group.config().chain(), parts)
                         .encode());
         Optional<Proven> proven = receipt.flatMap(
-                file -> ProofFile.verify(file, group.founding().chain()).toOptional());
+                file -> ProofFile.verify(file, group.initialConfig().chain()).toOptional());
         InvariantViolationException.unless(
                 proven.orElse(null) instanceof Proven.Answered answered
                         && answered.request().equals(envelope.operations().get(0))

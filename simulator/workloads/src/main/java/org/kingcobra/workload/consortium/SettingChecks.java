@@ -96,12 +96,14 @@ final class SettingChecks {
 
     /** The storage limit that the group must have. */
     long storedMebibytesMax(GroupDriver group) {
-        return raised.getOrDefault(group.id(), (long) group.founding().rules().storedMebibytesMax());
+        return raised.getOrDefault(
+                group.id(), (long) group.initialConfig().rules().storedMebibytesMax());
     }
 
     /** A successor with the old group's rules starts at the limit that the old group had reached. */
     void checkSuccessor(GroupDriver lost, GroupConfig.Rules wanted, GroupDriver successor) {
-        long expected = wanted.equals(lost.founding().rules()) ? storedMebibytesMax(lost) : wanted.storedMebibytesMax();
+        long expected =
+                wanted.equals(lost.initialConfig().rules()) ? storedMebibytesMax(lost) : wanted.storedMebibytesMax();
         long actual = storedMebibytesMax(successor);
         InvariantViolationException.unless(
                 actual == expected, CORE_RULES, "a successor may store %s MiB instead of %s", actual, expected);

@@ -43,7 +43,7 @@ public final class SingleExecutorGroup implements GroupUnderTest {
     private int eventsTaken;
 
     /**
-     * Founds the group.
+     * Bootstraps the group.
      *
      * @param parties none for a group that serves any key. The first runs the replica
      * @param isPlanned which exceptions of the services are no violation

@@ -195,7 +195,7 @@ final class ModelEscrows {
         Pledge pledge = locked.pledge();
         unless(step.isOfService() || !pledge.isOfService(), LedgerStatus.HELD_BY_A_SERVICE);
         unless(pledge.isOfService() || pledge.payer().equals(step.client()), LedgerStatus.NOT_THE_PAYER);
-        unless(!pledge.isForSlips(), LedgerStatus.SET_ASIDE_FOR_SLIPS);
+        unless(!pledge.isForSlips(), LedgerStatus.RESERVED_FOR_SLIPS);
         unless(!isDue(locked), LedgerStatus.DEADLINE_PASSED);
         unless(coins.hasRoomFor(pledge.payee(), step), LedgerStatus.LEDGER_FULL);
         step.requireDone();
@@ -256,7 +256,7 @@ final class ModelEscrows {
         if (!isByIssuer) {
             unless(!pledge.isOfService(), LedgerStatus.HELD_BY_A_SERVICE);
             unless(pledge.payee().equals(step.client()), LedgerStatus.NOT_THE_PAYEE);
-            unless(!pledge.isForSlips(), LedgerStatus.SET_ASIDE_FOR_SLIPS);
+            unless(!pledge.isForSlips(), LedgerStatus.RESERVED_FOR_SLIPS);
         }
         unless(isByIssuer || announceRefund(locked), LedgerCallerService.Objection.UNLUCKY_REFUND);
         coins.followChange(pledge.isOfService() ? List.of(pledge.payer()) : List.of(), step);

@@ -179,7 +179,7 @@ final class MarketModel implements Model {
         NamedRequest.decode(payload, Money.Refund.class).ifPresent(refund -> end(refund.escrow(), signer, false));
     }
 
-    /** Coins that were set aside go to the receiver whom the slip names, if the slip is redeemed in time. */
+    /** Coins that were reserved go to the receiver whom the slip names, if the slip is redeemed in time. */
     private void redeem(Redeem redeem, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
         Slip slip = Slip.parseFrom(SignedSlip.parseFrom(redeem.slip()).getSlip());
         boolean isPaid = NamedRequest.answer(redeem, reply)
@@ -194,13 +194,13 @@ final class MarketModel implements Model {
             return;
         }
         cheats.redeemed(slip, signer, isPaid);
-        EscrowId aside = new EscrowId(
+        EscrowId reservation = new EscrowId(
                 Ledger.TAG, slip.getPayer().concat(ByteString.copyFrom(Longs.toByteArray(slip.getEscrow()))));
         if (isPaid) {
             tally.count(Kind.SLIPS);
-            settle(aside, signer, "by a slip");
-        } else if (open.containsKey(aside)) {
-            wrong.add("a slip is not honoured although its coins are set aside: " + slip + reply);
+            settle(reservation, signer, "by a slip");
+        } else if (open.containsKey(reservation)) {
+            wrong.add("a slip is not honoured although its coins are reserved: " + slip + reply);
         }
     }
 

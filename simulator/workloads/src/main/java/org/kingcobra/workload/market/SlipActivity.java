@@ -14,8 +14,8 @@ import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
 /**
- * Payment slips. Each step is separate, so that payer and receiver can crash between any two. Coins are set aside, and
- * the slip is signed, handed over and redeemed, perhaps late or twice. A cheat sets nothing aside and promises one coin
+ * Payment slips. Each step is separate, so that payer and receiver can crash between any two. Coins are reserved, and
+ * the slip is signed, handed over and redeemed, perhaps late or twice. A cheat reserves nothing and promises one coin
  * to everybody.
  */
 final class SlipActivity implements Activity {
@@ -45,7 +45,7 @@ final class SlipActivity implements Activity {
         } else if (!received.isEmpty() && random.below(2) == 0) {
             bring(received.remove());
         } else {
-            paying.take().ifPresent(role.isCheat() ? this::promiseToAll : this::setAside);
+            paying.take().ifPresent(role.isCheat() ? this::promiseToAll : this::reserve);
         }
     }
 
@@ -53,8 +53,8 @@ final class SlipActivity implements Activity {
         return role.calendar().readingAfter(1 + random.below(READINGS_MAX));
     }
 
-    private void setAside(MacCoin coin) {
-        role.expect(wallet.setAside(List.of(coin), deadlineMicros())
+    private void reserve(MacCoin coin) {
+        role.expect(wallet.reserve(List.of(coin), deadlineMicros())
                 .thenAccept(answer -> answer.value().ifPresent(blank::add)));
     }
 

@@ -211,7 +211,7 @@ class MarketInvariantsTest {
     }
 
     @Test
-    void aSlipThatIsNotHonouredThoughItsCoinsAreSetAsideIsFound() {
+    void aSlipThatIsNotHonouredThoughItsCoinsAreReservedIsFound() {
         begin();
         order(ALICE, hold(ALICE));
         order(BOB, slip(1, BOB));

@@ -49,7 +49,7 @@ import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 
-class FoundingCommandsTest {
+class BootstrapCommandsTest {
     private static final List<String> PARTIES = List.of("a", "b", "c", "d");
 
     private Path folder;
@@ -234,7 +234,7 @@ class FoundingCommandsTest {
         GroupConfig.load(file("late")).saveIdentity("replica", Identities.generate());
         CommandRun run =
                 CommandRun.of("replica", "--config=" + file("late"), "--id=0", "--listen=127.0.0.1:1", service);
-        assertTrue(run.err().contains("(FoundingCommandsTest.java:"), run.err());
+        assertTrue(run.err().contains("(BootstrapCommandsTest.java:"), run.err());
     }
 
     @Test

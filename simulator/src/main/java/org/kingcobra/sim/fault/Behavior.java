@@ -1,7 +1,7 @@
 package org.kingcobra.sim.fault;
 
 /** The ways in which a Byzantine replica misbehaves. A replica may have several at once. */
-public enum Behaviour {
+public enum Behavior {
     /** As leader, proposes one batch to some replicas and another to the rest. */
     EQUIVOCATOR,
     /** As leader, sends a different proposal to a replica that may have forgotten the first. */

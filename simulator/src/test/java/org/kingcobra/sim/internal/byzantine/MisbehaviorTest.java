@@ -38,8 +38,8 @@ import org.kingcobra.sim.internal.byzantine.ProposalFaults.Recantation;
 import org.kingcobra.sim.internal.byzantine.TransferFaults.InventedState;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 
-/** Each behaviour takes effect; otherwise surviving it would prove nothing. */
-class MisbehaviourTest {
+/** Each behavior takes effect; otherwise surviving it would prove nothing. */
+class MisbehaviorTest {
     private static final int DRAWS = 60;
     private static final Slot REGENCY = new Slot(0, 4, 0);
     private static final Digest OLD = Digest.of(ByteString.copyFromUtf8("old"));
@@ -49,7 +49,7 @@ class MisbehaviourTest {
     @ValueSource(ints = {4, 7, 31, 32, 100})
     void theDeceivedPeersAreAProperSubsetWithoutTheReplicaItself(int replicas) {
         for (int seed = 0; seed < DRAWS; seed++) {
-            ReplicaSet some = new BehaviourContext(new ByzantineFixture(seed, replicas)).somePeers();
+            ReplicaSet some = new BehaviorContext(new ByzantineFixture(seed, replicas)).somePeers();
             assertTrue(some.size() > 0 && some.size() < replicas - 1, some::toString);
             assertFalse(some.has(ByzantineFixture.FAULTY), some::toString);
             for (int replicaId = replicas; replicaId < ReplicaSet.REPLICAS_MAX; replicaId++) {
@@ -66,13 +66,13 @@ class MisbehaviourTest {
             environment.state =
                     Optional.of(new StateImage(ByteString.EMPTY, List.of(Page.of(ByteString.copyFromUtf8("page")))));
             Certificate signed = environment.certificate(SignedKind.CHECKPOINT, new Slot(0, 0, 8), NEW);
-            InventedState misbehaviour = new InventedState(new BehaviourContext(environment));
-            Certificate claimed = claimed(misbehaviour, signed);
-            assertEquals(claimed, claimed(misbehaviour, signed), "the same to everybody");
+            InventedState misbehavior = new InventedState(new BehaviorContext(environment));
+            Certificate claimed = claimed(misbehavior, signed);
+            assertEquals(claimed, claimed(misbehavior, signed), "the same to everybody");
             long sequence = claimed.sequence();
-            misbehaviour.heard(1, new TransferMessage.AskManifest(sequence));
+            misbehavior.heard(1, new TransferMessage.AskManifest(sequence));
             Manifest manifest = ((TransferMessage.FoundManifest) environment.sent.get(0)).manifest();
-            misbehaviour.heard(1, new TransferMessage.AskChunk(sequence, 0));
+            misbehavior.heard(1, new TransferMessage.AskChunk(sequence, 0));
             ByteString piece = ((TransferMessage.FoundChunk) environment.sent.get(1)).bytes();
             assertEquals(manifest.digests(), List.of(Digest.of(piece)));
             boolean isTrue = claimed.isValid(environment.membership(), SignedKind.CHECKPOINT);
@@ -80,22 +80,22 @@ class MisbehaviourTest {
             shown.add(isTrue);
             assertEquals(
                     List.of(),
-                    misbehaviour.insteadOfTransfer(1, new TransferMessage.FoundManifest(sequence, manifest)),
+                    misbehavior.insteadOfTransfer(1, new TransferMessage.FoundManifest(sequence, manifest)),
                     "answered twice");
         }
         assertEquals(Set.of(true, false), shown, "certificates that are true, and such that are not");
     }
 
-    private static Certificate claimed(InventedState misbehaviour, Certificate signed) {
+    private static Certificate claimed(InventedState misbehavior, Certificate signed) {
         List<TransferMessage> said =
-                misbehaviour.insteadOfTransfer(2, new TransferMessage.NewestCheckpoint(Optional.of(signed)));
+                misbehavior.insteadOfTransfer(2, new TransferMessage.NewestCheckpoint(Optional.of(signed)));
         return ((TransferMessage.NewestCheckpoint) said.get(0)).certificate().orElseThrow();
     }
 
     @Test
     void theFirstLockOfASequenceIsRememberedDespiteLaterRegencies() {
         ByzantineFixture environment = new ByzantineFixture(1, 4);
-        OldLocks locks = new OldLocks(new BehaviourContext(environment));
+        OldLocks locks = new OldLocks(new BehaviorContext(environment));
         locks.heard(write(environment, 1, 0, OLD));
         assertEquals(List.of(), shown(locks, 0, 0, 9));
         locks.heard(write(environment, 2, 0, OLD)); // With the faulty replica's vote they are a quorum.
@@ -130,36 +130,36 @@ class MisbehaviourTest {
     @Test
     void aHoarderHidesItsLockFromTheNextLeaderAndShowsItToTheOneAfter() throws InvalidProtocolBufferException {
         ByzantineFixture environment = new ByzantineFixture(1, 4);
-        Hoarding misbehaviour = new Hoarding(new BehaviourContext(environment));
+        Hoarding misbehavior = new Hoarding(new BehaviorContext(environment));
         Batch batch = Batch.of(List.of(ByteString.copyFromUtf8("one"), ByteString.copyFromUtf8("two")));
         Slot slot = new Slot(0, 0, 5);
         Message.Propose honest = new Message.Propose(
                 environment.vote(ByzantineFixture.FAULTY, SignedKind.PROPOSE, slot, batch.digest()), batch);
-        Message.Propose told = (Message.Propose) misbehaviour.instead(1, honest).get(0);
-        assertEquals(List.of(told), misbehaviour.instead(2, honest));
-        assertEquals(List.of(), misbehaviour.instead(3, honest));
+        Message.Propose told = (Message.Propose) misbehavior.instead(1, honest).get(0);
+        assertEquals(List.of(told), misbehavior.instead(2, honest));
+        assertEquals(List.of(), misbehavior.instead(3, honest));
         Digest value = told.vote().digest();
         Message.VoteMessage own =
                 new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.WRITE, slot, value));
-        assertEquals(List.of(), misbehaviour.instead(1, own));
-        misbehaviour.heard(1, new Message.VoteMessage(write(environment, 1, 0, value)));
-        misbehaviour.heard(2, new Message.VoteMessage(write(environment, 2, 0, value)));
-        assertEquals(List.of(), locksShown(environment, misbehaviour, 1));
-        assertEquals(List.of(value.bytes()), locksShown(environment, misbehaviour, 2));
+        assertEquals(List.of(), misbehavior.instead(1, own));
+        misbehavior.heard(1, new Message.VoteMessage(write(environment, 1, 0, value)));
+        misbehavior.heard(2, new Message.VoteMessage(write(environment, 2, 0, value)));
+        assertEquals(List.of(), locksShown(environment, misbehavior, 1));
+        assertEquals(List.of(value.bytes()), locksShown(environment, misbehavior, 2));
         Slot next = new Slot(0, 1, 5);
         Message.VoteMessage helpful =
                 new Message.VoteMessage(environment.vote(ByzantineFixture.FAULTY, SignedKind.ACCEPT, next, NEW));
-        assertEquals(List.of(), misbehaviour.instead(1, helpful), "it would be decided");
+        assertEquals(List.of(), misbehavior.instead(1, helpful), "it would be decided");
         Message.VoteMessage harmless = new Message.VoteMessage(
                 environment.vote(ByzantineFixture.FAULTY, SignedKind.ACCEPT, new Slot(0, 1, 6), NEW));
-        assertEquals(List.of(harmless), misbehaviour.instead(1, harmless));
+        assertEquals(List.of(harmless), misbehavior.instead(1, harmless));
     }
 
-    private static List<ByteString> locksShown(ByzantineFixture environment, Misbehaviour misbehaviour, long regency)
+    private static List<ByteString> locksShown(ByzantineFixture environment, Misbehavior misbehavior, long regency)
             throws InvalidProtocolBufferException {
         Vote vote = environment.vote(
                 ByzantineFixture.FAULTY, SignedKind.STOP_DATA, new Slot(0, regency, 0), Digest.of(ByteString.EMPTY));
-        Message said = misbehaviour
+        Message said = misbehavior
                 .instead(1, new Message.StopData(new SignedStopData(vote, ByteString.EMPTY)))
                 .get(0);
         return StopDataBodyProto.parseFrom(((Message.StopData) said).data().body()).getUndecidedList().stream()
@@ -171,14 +171,14 @@ class MisbehaviourTest {
     @Test
     void aPeerThatSendsAStatusGetsAnotherProposal() {
         ByzantineFixture environment = new ByzantineFixture(1, 4);
-        Recantation misbehaviour = new Recantation(new BehaviourContext(environment));
+        Recantation misbehavior = new Recantation(new BehaviorContext(environment));
         Message.Propose first = new Message.Propose(
                 environment.vote(ByzantineFixture.FAULTY, SignedKind.PROPOSE, new Slot(0, 0, 5), Batch.EMPTY.digest()),
                 Batch.EMPTY);
-        assertEquals(List.of(first), misbehaviour.instead(1, first));
-        misbehaviour.heard(1, new Message.Status(0, 0, true, 0, 5, 0));
+        assertEquals(List.of(first), misbehavior.instead(1, first));
+        misbehavior.heard(1, new Message.Status(0, 0, true, 0, 5, 0));
         assertEquals(List.of(), environment.ordering, "it has executed that");
-        misbehaviour.heard(1, new Message.Status(0, 0, true, 0, 4, 0));
+        misbehavior.heard(1, new Message.Status(0, 0, true, 0, 4, 0));
         assertEquals(
                 first.vote().slot(),
                 ((Message.Propose) environment.ordering.get(0)).vote().slot());
@@ -187,15 +187,14 @@ class MisbehaviourTest {
     @Test
     void aFalseStopDataForgetsLocksShowsOldOnesAndClaimsLessOrMore() throws InvalidProtocolBufferException {
         ByzantineFixture environment = new ByzantineFixture(1, 4);
-        FalseStopData misbehaviour = new FalseStopData(new BehaviourContext(environment));
-        misbehaviour.heard(1, new Message.VoteMessage(write(environment, 1, 0, OLD)));
-        misbehaviour.heard(2, new Message.VoteMessage(write(environment, 2, 0, OLD)));
+        FalseStopData misbehavior = new FalseStopData(new BehaviorContext(environment));
+        misbehavior.heard(1, new Message.VoteMessage(write(environment, 1, 0, OLD)));
+        misbehavior.heard(2, new Message.VoteMessage(write(environment, 2, 0, OLD)));
         SignedStopData honest = stopData(environment, ByzantineFixture.FAULTY);
         TreeSet<String> told = new TreeSet<>();
         for (int i = 0; i < DRAWS; i++) {
-            SignedStopData said = ((Message.StopData) misbehaviour
-                            .instead(1, new Message.StopData(honest))
-                            .get(0))
+            SignedStopData said = ((Message.StopData)
+                            misbehavior.instead(1, new Message.StopData(honest)).get(0))
                     .data();
             assertEquals(Digest.of(said.body()), said.vote().digest());
             assertTrue(environment.membership().verifies(said.vote()));
@@ -225,20 +224,20 @@ class MisbehaviourTest {
         Set<String> shown = new TreeSet<>();
         for (int seed = 0; seed < DRAWS; seed++) {
             ByzantineFixture environment = new ByzantineFixture(seed, 4);
-            FalseSync misbehaviour = new FalseSync(new BehaviourContext(environment));
+            FalseSync misbehavior = new FalseSync(new BehaviorContext(environment));
             List<SignedStopData> proofs =
                     List.of(stopData(environment, 0), stopData(environment, 1), stopData(environment, 2));
             Digest digest = Message.Sync.digest(proofs);
             Message.Sync honest = new Message.Sync(
                     environment.vote(ByzantineFixture.FAULTY, SignedKind.SYNC, REGENCY, digest), proofs);
-            List<Message> said = misbehaviour.instead(1, honest);
+            List<Message> said = misbehavior.instead(1, honest);
             Message.Sync sync = (Message.Sync) said.get(0);
             assertTrue(environment.membership().verifies(sync.vote()));
             shown.add(
                     sync.equals(honest)
                             ? "as it is"
                             : kind(sync)); // The falsified value may equal the true one by chance.
-            assertEquals(hidden(said), hidden(misbehaviour.instead(2, honest)), "another proposal to the next");
+            assertEquals(hidden(said), hidden(misbehavior.instead(2, honest)), "another proposal to the next");
             assertBoundButProposedAnew(environment, said);
         }
         assertTrue(

@@ -16,8 +16,8 @@ import org.kingcobra.sim.internal.byzantine.ByzantineReplica.Environment;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The shared state of one replica's behaviours: its environment, and the messages that it has seen. */
-final class BehaviourContext {
+/** The shared state of one replica's behaviors: its environment, and the messages that it has seen. */
+final class BehaviorContext {
     private static final int MESSAGES_KEPT = 256;
     private static final int BATCHES_KEPT = 64;
     /** The number of replicas in one random selection, which is limited by the bits of a bound. */
@@ -29,7 +29,7 @@ final class BehaviourContext {
     final Recent<Batch> batches = new Recent<>(BATCHES_KEPT);
     final Recent<ByteString> envelopes = new Recent<>(BATCHES_KEPT);
 
-    BehaviourContext(Environment environment) {
+    BehaviorContext(Environment environment) {
         this.environment = environment;
         this.random = environment.random();
     }

@@ -8,7 +8,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.sim.fault.Behaviour;
+import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.byzantine.ExecutionFaults.EvasiveReplies;
 import org.kingcobra.sim.internal.byzantine.ExecutionFaults.FalseReplies;
 import org.kingcobra.sim.internal.byzantine.ExecutionFaults.FalseTime;
@@ -33,10 +33,10 @@ import org.kingcobra.sim.internal.byzantine.VoteFaults.Impersonation;
 import org.kingcobra.sim.internal.byzantine.VoteFaults.OddSignatures;
 
 /** One way to misbehave. Each default method acts as the honest protocol does. */
-interface Misbehaviour {
-    /** The catalogue: the implementation of each named behaviour. */
-    static Misbehaviour of(Behaviour behaviour, BehaviourContext context) {
-        return switch (behaviour) {
+interface Misbehavior {
+    /** The catalogue: the implementation of each named behavior. */
+    static Misbehavior of(Behavior behavior, BehaviorContext context) {
+        return switch (behavior) {
             case EQUIVOCATOR -> BatchSubstitution.equivocating(context);
             case RECANTING -> new Recantation(context);
             case HOARDER -> new Hoarding(context);
@@ -119,6 +119,6 @@ interface Misbehaviour {
     /** Is called for each envelope from a client. */
     default void requested(int client, ByteString envelope) {}
 
-    /** Is called periodically, so that the behaviour can send messages of its own. */
+    /** Is called periodically, so that the behavior can send messages of its own. */
     default void takeInitiative() {}
 }

@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.internal.wire.FoundingProto;
+import org.kingcobra.bft.internal.wire.BootstrapProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.Genesis;
  *
  * @param tokens Q times a replica id (1 byte) and its {@link BootToken}, by ascending id
  */
-public record FoundingProof(Certificate decision, ByteString tokens) {
+public record BootstrapProof(Certificate decision, ByteString tokens) {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra history 1");
     private static final int ENTRY_BYTES = 1 + BootToken.BYTES;
 
@@ -51,7 +51,7 @@ public record FoundingProof(Certificate decision, ByteString tokens) {
     }
 
     static Membership founders(Genesis genesis, SignatureCheck signatures) {
-        return Membership.first(ConfigurationChain.of(genesis), signatures).inHistory(Membership.FOUNDING);
+        return Membership.first(ConfigurationChain.of(genesis), signatures).inHistory(Membership.BOOTSTRAP);
     }
 
     static ByteString join(SortedMap<Integer, ByteString> tokens) {
@@ -82,16 +82,16 @@ public record FoundingProof(Certificate decision, ByteString tokens) {
                                 token.getValue(), genesis, genesis.replicas().get(token.getKey()), signatures));
     }
 
-    public FoundingProto encode() {
-        return FoundingProto.newBuilder()
+    public BootstrapProto encode() {
+        return BootstrapProto.newBuilder()
                 .setDecision(MessageCodec.encode(decision))
                 .setTokens(tokens)
                 .build();
     }
 
     /** Decodes a proof without verifying it. The result is empty if the message is malformed. */
-    public static Optional<FoundingProof> decode(FoundingProto encoded) {
+    public static Optional<BootstrapProof> decode(BootstrapProto encoded) {
         return MessageCodec.decodeCertificate(encoded.getDecision())
-                .map(decision -> new FoundingProof(decision, encoded.getTokens()));
+                .map(decision -> new BootstrapProof(decision, encoded.getTokens()));
     }
 }

@@ -25,12 +25,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Quarantines files that a replica can no longer trust, such as a damaged log, instead of deleting them.
  *
- * <p>Each incident gets a subfolder {@code set-aside/N} with a note that states the reason. The subfolder is named
+ * <p>Each incident gets a subfolder {@code quarantine/N} with a note that states the reason. The subfolder is named
  * {@code N.moving} until all files have been moved, so the next start can finish a move that a crash interrupted.
  */
-public final class SetAsideFolder {
+public final class QuarantineFolder {
     /** The name within a replica's folder. */
-    public static final String NAME = "set-aside";
+    public static final String NAME = "quarantine";
 
     /**
      * The number of subfolders that stay although a checkpoint covers them. The checkpoint may be of a fork from old copies of
@@ -38,11 +38,11 @@ public final class SetAsideFolder {
      */
     static final int COVERED_KEPT = 2;
 
-    private static final Logger LOG = LoggerFactory.getLogger(SetAsideFolder.class);
+    private static final Logger LOG = LoggerFactory.getLogger(QuarantineFolder.class);
     private static final String MOVING = ".moving";
     private static final String NOTE = "why.txt";
     private static final String UNTIL =
-            "These files stay until two newer ones are set aside, and the replica has a stable checkpoint of batch ";
+            "These files stay until two newer ones are quarantined, and the replica has a stable checkpoint of batch ";
     private static final Pattern COVERED_AT = Pattern.compile("(?m)^" + UNTIL + "(\\d{1,18}) or later\\.$");
 
     private final Path replica;
@@ -50,10 +50,10 @@ public final class SetAsideFolder {
 
     /** The last batch of each subfolder that a checkpoint can replace. Only the thread that writes uses it after the start. */
     private final TreeMap<Path, Long> replaceable =
-            new TreeMap<>(Comparator.comparingLong(SetAsideFolder::number).thenComparing(Path::compareTo));
+            new TreeMap<>(Comparator.comparingLong(QuarantineFolder::number).thenComparing(Path::compareTo));
 
     /** Finishes a move that a crash has interrupted. The replica's folder must be locked. */
-    SetAsideFolder(Path replica) throws IOException {
+    QuarantineFolder(Path replica) throws IOException {
         this.replica = replica;
         this.path = replica.resolve(NAME);
         for (Path folder : in(replica)) {
@@ -88,7 +88,8 @@ public final class SetAsideFolder {
 
     /** Creates the next subfolder with its note. No file has moved yet, but from now on all will. */
     Path begin(String reason, long lastSequence) throws IOException {
-        long number = 1 + in(replica).stream().mapToLong(SetAsideFolder::number).reduce(0, Math::max);
+        long number =
+                1 + in(replica).stream().mapToLong(QuarantineFolder::number).reduce(0, Math::max);
         Path folder = path.resolve(number + MOVING);
         ReplicaFolder.create(folder);
         String end = lastSequence == Long.MAX_VALUE
@@ -96,7 +97,7 @@ public final class SetAsideFolder {
                 : UNTIL + lastSequence + " or later.";
         Files.writeString(
                 folder.resolve(NOTE),
-                "The replica has moved these files aside, because " + reason + ".\n" + end
+                "The replica has quarantined these files, because " + reason + ".\n" + end
                         + "\n'kingcobra recover' reads them, if you specify this folder or the replica's.\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
@@ -142,7 +143,7 @@ public final class SetAsideFolder {
                     folder.resolve(NOTE))) { // Otherwise the operator has removed the folder, or wants to keep it.
                 MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
                 LOG.info(
-                        "deleted {}: the checkpoint of batch {} covers it, and newer files are set aside",
+                        "deleted {}: the checkpoint of batch {} covers it, and newer files are quarantined",
                         folder,
                         sequence);
             }
