@@ -4,7 +4,7 @@ import org.kingcobra.bft.*;
 import org.kingcobra.court.*;
 import org.kingcobra.court.client.*;
 import org.kingcobra.mac.*;
-import org.kingcobra.request.typed.*;
+import org.kingcobra.market.typed.*;
 /** A buyer disputes poor goods, and five arbiters decide. Bond, fee and price are 0 here. Needs arbiter-voting. */
 public class ArbitratedComplaint {
     public static void main(String[] arguments) {

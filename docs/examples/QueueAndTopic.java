@@ -2,15 +2,15 @@ import com.google.protobuf.ByteString;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.*;
 import org.kingcobra.mac.*;
-import org.kingcobra.request.*;
-import org.kingcobra.request.MarketCommands.*;
+import org.kingcobra.market.*;
+import org.kingcobra.market.MarketCommands.*;
 
 /** A queue leases each item to one worker, and a topic gives each message to all subscribers. Needs arbiter-voting. */
 public class QueueAndTopic {
     public static void main(String[] arguments) {
         var mint = Identities.generate();
         try (ReplicaGroup group = Replicas.embedded(
-                4, Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000)), RequestService.mount(mint.id()))) {
+                4, Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000)), MarketService.mount(mint.id()))) {
             Client alice = group.client(Identities.generate());
             Client bob = group.client(Identities.generate());
 

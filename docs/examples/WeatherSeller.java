@@ -1,8 +1,8 @@
 import java.time.Duration;
 import org.kingcobra.bft.*;
 import org.kingcobra.mac.*;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.typed.*;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.typed.*;
 
 /** A seller serves a request type with a plain function. A buyer orders a record and pays. Needs arbiter-voting. */
 public class WeatherSeller {
@@ -15,7 +15,7 @@ public class WeatherSeller {
     public static void main(String[] arguments) {
         var mint = Identities.generate();
         try (ReplicaGroup group = Replicas.embedded(
-                4, Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000)), RequestService.mount(mint.id()))) {
+                4, Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000)), MarketService.mount(mint.id()))) {
             Client alice = group.client(Identities.generate());
             Client bob = group.client(Identities.generate());
             group.client(mint).call(new LedgerCommands.Mint(5, 2, alice.id()));

@@ -63,7 +63,7 @@
                 <targetPath>planted/sources</targetPath>
                 <includes>
                     <include>org/kingcobra/court/*.java</include>
-                    <include>org/kingcobra/request/*.java</include>
+                    <include>org/kingcobra/market/*.java</include>
                 </includes>
             </resource>
             <resource>

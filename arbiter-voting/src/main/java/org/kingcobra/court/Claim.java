@@ -3,7 +3,7 @@ package org.kingcobra.court;
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.court.CourtSettings.CaseTerms;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.RequestId;
 
 /**
  * What the market or a service brings to {@link CaseProcedure} to open a case.

@@ -5,8 +5,8 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.RequestService.MarketCourt;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.MarketService.MarketCourt;
 
 /**
  * The replicated service that settles disputes between clients, and sanctions clients that misbehave.
@@ -68,6 +68,6 @@ public final class Court {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public static Mount[] withMarket(CourtRules rules, LedgerConfiguration money) {
-        return new Mount[] {Ledger.mount(money), RequestService.mount(rules.authority()), mount(rules)};
+        return new Mount[] {Ledger.mount(money), MarketService.mount(rules.authority()), mount(rules)};
     }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.RequestId;
 
 /**
  * A dispute that the court has not decided yet. Its {@link Verdict} will have the same number as the case.

@@ -14,7 +14,7 @@ import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.RequestId;
 
 /**
  * The commands, queries and events of the {@link Court}. Send the requests with {@link Client#call}; a refusal carries

@@ -8,7 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.request.MarketLimits;
+import org.kingcobra.market.MarketLimits;
 
 /**
  * The settings of a {@link Court}. They are part of the group's configuration, so they are identical on all replicas.

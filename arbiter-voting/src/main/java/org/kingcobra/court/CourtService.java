@@ -23,8 +23,8 @@ import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
-import org.kingcobra.request.RequestService.MarketCourt;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.MarketService.MarketCourt;
+import org.kingcobra.market.TypeId;
 
 /** One replica's {@link Court}. It connects the parts of the court, and answers the direct calls of other services. */
 @API(status = API.Status.INTERNAL)

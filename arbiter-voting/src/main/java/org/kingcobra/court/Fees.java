@@ -6,7 +6,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.request.RequestService;
+import org.kingcobra.market.MarketService;
 
 /**
  * Manages the arbitration fees of open cases. The winner's fees are refunded, and the loser's fees pay the arbiters who
@@ -41,7 +41,7 @@ final class Fees {
     void collectFirst(CourtCase open, long feePerSeat, Invocation call) {
         feesPerSeat.put(open.number(), feePerSeat);
         if (open.matter().reply().isPresent()) {
-            RequestService.payFee(open.request().orElseThrow(), call);
+            MarketService.payFee(open.request().orElseThrow(), call);
             addPaid(open, CourtRules.SEATS, call.client());
         } else {
             collect(open, CourtRules.SEATS, call);

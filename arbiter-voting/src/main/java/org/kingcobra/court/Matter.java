@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.TypeId;
 
 /**
  * The question that an arbiter must decide in a case, together with all the evidence. The texts and bytes come from

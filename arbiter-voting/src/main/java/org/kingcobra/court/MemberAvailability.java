@@ -7,7 +7,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.request.ServiceRequest.RequestTerms;
+import org.kingcobra.market.ServiceRequest.RequestTerms;
 
 /**
  * Tracks each member's quality of service, which is a moving average of how quickly and reliably it answers requests.

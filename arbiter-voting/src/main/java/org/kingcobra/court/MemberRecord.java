@@ -9,7 +9,7 @@ import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.TypeId;
 
 /**
  * The court's record of one client key.

@@ -11,7 +11,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.MemberRecord.Score;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.TypeId;
 
 /**
  * Maintains the scores of the CUSUM test that detects repeated misbehavior.

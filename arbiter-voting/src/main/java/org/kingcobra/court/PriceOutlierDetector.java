@@ -19,11 +19,11 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.MemberRecord.Note;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.ServiceRequest.RequestState;
-import org.kingcobra.request.ServiceRequest.RequestTerms;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.ServiceRequest.RequestState;
+import org.kingcobra.market.ServiceRequest.RequestTerms;
+import org.kingcobra.market.TypeId;
 
 /**
  * Compares the prices paid for each request type once a day, and adds a note to members whose prices are persistent
@@ -69,7 +69,7 @@ final class PriceOutlierDetector {
         overpayments = service.map("overpayments", Overpayment.class, Done.class);
         scores = service.map("price-scores", Subject.class, Integer.class);
         notes = service.map("notes", ClientId.class, Notes.class);
-        service.on(RequestService.RequestEnded.class, (end, call) -> ended(end.request(), call));
+        service.on(MarketService.RequestEnded.class, (end, call) -> ended(end.request(), call));
         service.timer(DayEnd.class, (end, call) -> compare(end.type, call));
         service.on(Members.MembershipChanged.class, (change, call) -> {
             scores.withPrefix(change.key()).clear();

@@ -5,9 +5,9 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.MemberRecord.Note;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.ServiceRequest.RequestState;
 
 /**
  * Adds an advisory note to a seller that repeatedly declines one buyer while it serves others.
@@ -27,7 +27,7 @@ final class RepeatedDeclineDetector {
         this.notes = notes;
         declined = service.map("declined-buyers", ClientId.class, Declined.class);
         service.on(Members.MembershipChanged.class, (change, call) -> declined.remove(change.key()));
-        service.on(RequestService.RequestEnded.class, (end, call) -> {
+        service.on(MarketService.RequestEnded.class, (end, call) -> {
             if (end.request().state() == RequestState.REPLIED) {
                 onReply(end.request());
             } else if (end.request().state() == RequestState.DECLINED

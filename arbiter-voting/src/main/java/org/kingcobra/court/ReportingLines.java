@@ -12,7 +12,7 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.court.CourtCommands.ChildReported;
 import org.kingcobra.court.CourtCommands.LookUpTree;
-import org.kingcobra.request.RequestService;
+import org.kingcobra.market.MarketService;
 
 /**
  * Arranges the members in a {@link ReportingTree}, in which each parent is notified of alarms and verdicts about its
@@ -44,7 +44,7 @@ final class ReportingLines {
         service.timer(Reorganisation.class, (due, call) -> reorganise(call));
         service.event(ChildReported.class);
         service.on(Members.MembershipChanged.class, this::changed);
-        service.on(RequestService.RequestEnded.class, (end, call) -> schedule(call));
+        service.on(MarketService.RequestEnded.class, (end, call) -> schedule(call));
         service.on(Verdict.class, this::report);
     }
 

@@ -9,7 +9,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.market.ServiceRequest;
 
 /**
  * Selects which trades count in the statistical test for sellers that deliver poor goods.

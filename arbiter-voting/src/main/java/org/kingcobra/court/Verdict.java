@@ -13,7 +13,7 @@ import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.RequestId;
 
 /**
  * The court's final decision about one client key, together with the evidence.

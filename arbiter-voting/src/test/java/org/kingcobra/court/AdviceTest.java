@@ -35,16 +35,16 @@ import org.kingcobra.court.CourtCommands.StoredCitation;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.MemberRecord.Note;
 import org.kingcobra.court.client.CourtReader;
-import org.kingcobra.request.MarketCommands.DeclineRequest;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands.DeclineRequest;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /** Routing, the reporting tree, citations and notes. None of them touches a member's standing. */
 class AdviceTest {
@@ -171,7 +171,7 @@ class AdviceTest {
 
     @Test
     void disputeWindowNeedsACourt() {
-        ServiceHarness market = ServiceHarness.with(RequestService.mount(key("authority")));
+        ServiceHarness market = ServiceHarness.with(MarketService.mount(key("authority")));
         assertRefused(
                 MarketStatus.NO_COURT,
                 market.client("seller"),

@@ -31,19 +31,19 @@ import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerStatus;
-import org.kingcobra.request.MarketCommands;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DeclineRequest;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.DeleteType;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.WithdrawOffer;
-import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.OrderTerms;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DeclineRequest;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.DeleteType;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.OrderTerms;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /** Attacks on the court that once worked. */
 class AttackTest {

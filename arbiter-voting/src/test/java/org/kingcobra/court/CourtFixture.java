@@ -40,16 +40,16 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MessageId;
-import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.MessageId;
+import org.kingcobra.market.PurchaseOrder;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /** A ledger, a market and a court in one thread, with the shipped programs of arbiters and parties. */
 final class CourtFixture {
@@ -88,7 +88,7 @@ final class CourtFixture {
                         Stream.of(
                                 Ledger.mount(LedgerConfiguration.defaults(authorityKey, 1_000_000_000)),
                                 FusionService.MOUNT,
-                                RequestService.mount(authorityKey),
+                                MarketService.mount(authorityKey),
                                 court.apply(CourtRules.defaults(authorityKey, roll))),
                         Stream.of(more))
                 .toArray(Mount[]::new));

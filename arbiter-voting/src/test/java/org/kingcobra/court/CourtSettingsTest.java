@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtFixture.Party;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.RequestId;
 
 class CourtSettingsTest {
     private final CourtFixture court = CourtFixture.withRoll(5, 0);

@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.client.CourtReader;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.RequestId;
 
 /** An outage lowers the quality of service. Only a seller that serves others meanwhile can be accused of denial. */
 class DenialTest {

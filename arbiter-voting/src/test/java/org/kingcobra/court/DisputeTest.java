@@ -50,8 +50,8 @@ import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.RequestId;
 
 /** The steps of a dispute, and where the price and the fees go at each end. */
 class DisputeTest {
@@ -82,7 +82,7 @@ class DisputeTest {
                 LedgerStatus.HELD_BY_A_SERVICE,
                 seller.client,
                 new Money.Refund(court.harness
-                        .service(RequestService.class)
+                        .service(MarketService.class)
                         .escrow(request)
                         .orElseThrow()));
 

@@ -20,14 +20,14 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.LookUpTrade;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.LookUpTrade;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeTerms;
 
 /** A party gains nothing in the market by using many keys. */
 class ManyKeysTest {

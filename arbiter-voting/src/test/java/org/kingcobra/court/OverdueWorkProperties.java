@@ -45,8 +45,8 @@ import org.kingcobra.fusion.service.SensorValue;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketEvents.RequestClosed;
-import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.market.MarketEvents.RequestClosed;
+import org.kingcobra.market.ServiceRequest.RequestState;
 
 /** Overdue work of the ledger, the market, the court, fusion, two typed services and a low-level service runs in one order. */
 class OverdueWorkProperties {

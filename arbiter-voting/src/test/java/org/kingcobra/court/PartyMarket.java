@@ -14,7 +14,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.request.RequestService;
+import org.kingcobra.market.MarketService;
 
 /** A ledger, a market and a court of five parties, with little storage. A key's name begins with that of its party. */
 final class PartyMarket {
@@ -41,7 +41,7 @@ final class PartyMarket {
                 List.of("judge", "ann", "bob", "eve", "sam"),
                 3,
                 Ledger.mount(new LedgerConfiguration(mint, defaults.supplyCap(), defaults.denominations(), budget)),
-                RequestService.mount(mint),
+                MarketService.mount(mint),
                 Court.mount(
                         CourtRules.defaults(
                                 mint, ARBITERS.stream().map(CourtFixture::key).toList()),

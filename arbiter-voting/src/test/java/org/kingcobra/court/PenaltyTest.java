@@ -23,17 +23,17 @@ import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.CourtFixture.Party;
-import org.kingcobra.request.MarketCommands;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
-import org.kingcobra.request.typed.TypedMarket;
+import org.kingcobra.market.MarketCommands;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
+import org.kingcobra.market.typed.TypedMarket;
 
 /** The costs of cheating and framing, and the trades that move a score. */
 class PenaltyTest {

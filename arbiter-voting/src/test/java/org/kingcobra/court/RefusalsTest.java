@@ -35,15 +35,15 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketCommands;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /** Requests about an arbiter, a case or a payment that does not exist. */
 class RefusalsTest {
@@ -55,7 +55,7 @@ class RefusalsTest {
     private static Object bailiff(Definition service) {
         service.command(
                 Seize.class,
-                (seize, call) -> call.call(new Money.Release(call.service(RequestService.class)
+                (seize, call) -> call.call(new Money.Release(call.service(MarketService.class)
                         .escrow(seize.request())
                         .orElseThrow())));
         return service;
@@ -111,7 +111,7 @@ class RefusalsTest {
                 service -> new LedgerService(
                         LedgerConfiguration.defaults(key("buyer"), PRICE),
                         service.guardedBy(call -> call.require(!isFull.get(), LedgerStatus.LEDGER_FULL))));
-        ServiceHarness harness = ServiceHarness.with(ledger, RequestService.mount(key("buyer")));
+        ServiceHarness harness = ServiceHarness.with(ledger, MarketService.mount(key("buyer")));
         harness.advanceTo(1_000_000);
         Client buyer = harness.client("buyer");
         Client seller = harness.client("seller");

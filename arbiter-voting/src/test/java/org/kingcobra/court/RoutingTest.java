@@ -22,21 +22,21 @@ import org.kingcobra.bft.Standing;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketClient;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DeclineRequest;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.ListTypes;
-import org.kingcobra.request.MarketCommands.LookUpTrade;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.Trade;
-import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.OrderTerms;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.ServiceRequest.RequestState;
-import org.kingcobra.request.typed.RequestSchema;
-import org.kingcobra.request.typed.TypedMarket;
+import org.kingcobra.market.MarketClient;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DeclineRequest;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.ListTypes;
+import org.kingcobra.market.MarketCommands.LookUpTrade;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.Trade;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.OrderTerms;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.ServiceRequest.RequestState;
+import org.kingcobra.market.typed.RequestSchema;
+import org.kingcobra.market.typed.TypedMarket;
 
 /** Orders by amount find a seller that works. */
 class RoutingTest {

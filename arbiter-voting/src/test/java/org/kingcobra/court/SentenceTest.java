@@ -69,10 +69,10 @@ import org.kingcobra.mac.exchange.ExchangeStatus;
 import org.kingcobra.mac.exchange.LimitOrder;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.StockExchange;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.RequestId;
 
 /** Bonds, proofs, and the sentences that every service honours. */
 class SentenceTest {

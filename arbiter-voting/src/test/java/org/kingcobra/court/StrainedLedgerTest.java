@@ -20,13 +20,13 @@ import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration.Budget;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeTerms;
 
 /** Disputes and settlements while the ledger has no room for change or escrows. */
 class StrainedLedgerTest {

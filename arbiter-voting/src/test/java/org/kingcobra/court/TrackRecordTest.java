@@ -42,7 +42,7 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.MemberRecord.TrackRecord;
 import org.kingcobra.court.client.Judge;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.RequestId;
 
 /** The records of arbiters and complainants. */
 class TrackRecordTest {

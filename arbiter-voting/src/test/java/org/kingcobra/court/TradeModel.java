@@ -11,9 +11,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.TypeId;
 
 /** The four rules of a trade as sums. It learns the commands and the outcomes of cases, and predicts all money. */
 final class TradeModel {

@@ -38,22 +38,22 @@ import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketClient;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DeclineRequest;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.DeleteType;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.Trade;
-import org.kingcobra.request.MarketCommands.WithdrawOffer;
-import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.OrderTerms;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketClient;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DeclineRequest;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.DeleteType;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.Trade;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.OrderTerms;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /**
  * Two parties with two keys each buy and sell, with any commands in any order, before arbiters that vote in any way. All
@@ -122,7 +122,7 @@ class TradeProperties {
         private final PartyMarket group = new PartyMarket();
         private final TradeModel model = new TradeModel();
         private final LedgerService ledger = group.harness.service(LedgerService.class);
-        private final RequestService market = group.harness.service(RequestService.class);
+        private final MarketService market = group.harness.service(MarketService.class);
         private final Client ann = group.client("ann");
         private final Client bob = group.client("bob");
         private final Map<ClientId, Client> actors = new TreeMap<>();

@@ -18,7 +18,7 @@ import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.Panel.Vote;
-import org.kingcobra.request.internal.Poller;
+import org.kingcobra.market.internal.Poller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

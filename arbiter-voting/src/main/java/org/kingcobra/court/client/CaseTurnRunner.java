@@ -19,7 +19,7 @@ import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.CourtCommands.ListCases;
 import org.kingcobra.court.CourtCommands.TurnDue;
 import org.kingcobra.court.CourtLimits;
-import org.kingcobra.request.internal.Poller;
+import org.kingcobra.market.internal.Poller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -28,9 +28,9 @@ import org.kingcobra.court.CourtCommands.RevealNonce;
 import org.kingcobra.court.CourtStatus;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.Verdict;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.internal.Poller;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.internal.Poller;
 
 /**
  * The program of a claimant or an accused in disputes. By default it contests each dispute, and appeals each case that it loses.

@@ -40,16 +40,16 @@ import org.kingcobra.court.CourtRules;
 import org.kingcobra.court.Panel;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.MessageId;
-import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.MessageId;
+import org.kingcobra.market.PurchaseOrder;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /**
  * The court's rows. The roll is full, the bodies are as large as the market allows, and Eve is a party to many cases.
@@ -129,7 +129,7 @@ public final class CourtCosts {
         return new ServiceCosts(
                 "court",
                 Ledger.mount(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE)),
-                RequestService.mount(MINT.id()),
+                MarketService.mount(MINT.id()),
                 Court.mount(CourtRules.defaults(MINT.id(), roll).withBond(0).withFeePerSeat(0)));
     }
 

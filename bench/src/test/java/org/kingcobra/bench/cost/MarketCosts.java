@@ -16,35 +16,35 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.request.MarketCommands.Acknowledge;
-import org.kingcobra.request.MarketCommands.ClaimItem;
-import org.kingcobra.request.MarketCommands.CreateQueue;
-import org.kingcobra.request.MarketCommands.CreateTopic;
-import org.kingcobra.request.MarketCommands.DecideSuggestion;
-import org.kingcobra.request.MarketCommands.DeclineRequest;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.DeleteQueue;
-import org.kingcobra.request.MarketCommands.DeleteTopic;
-import org.kingcobra.request.MarketCommands.DeleteType;
-import org.kingcobra.request.MarketCommands.Enqueue;
-import org.kingcobra.request.MarketCommands.FetchMessages;
-import org.kingcobra.request.MarketCommands.ListOffers;
-import org.kingcobra.request.MarketCommands.ListOpenRequests;
-import org.kingcobra.request.MarketCommands.ListSuggestions;
-import org.kingcobra.request.MarketCommands.LookUpRequest;
-import org.kingcobra.request.MarketCommands.MakeSuggestion;
-import org.kingcobra.request.MarketCommands.PublishMessage;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MarketCommands.Subscribe;
-import org.kingcobra.request.MarketCommands.Unsubscribe;
-import org.kingcobra.request.MarketCommands.WithdrawOffer;
-import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.MessageId;
-import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.MarketCommands.Acknowledge;
+import org.kingcobra.market.MarketCommands.ClaimItem;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.CreateTopic;
+import org.kingcobra.market.MarketCommands.DecideSuggestion;
+import org.kingcobra.market.MarketCommands.DeclineRequest;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.DeleteQueue;
+import org.kingcobra.market.MarketCommands.DeleteTopic;
+import org.kingcobra.market.MarketCommands.DeleteType;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MarketCommands.FetchMessages;
+import org.kingcobra.market.MarketCommands.ListOffers;
+import org.kingcobra.market.MarketCommands.ListOpenRequests;
+import org.kingcobra.market.MarketCommands.ListSuggestions;
+import org.kingcobra.market.MarketCommands.LookUpRequest;
+import org.kingcobra.market.MarketCommands.MakeSuggestion;
+import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketCommands.Subscribe;
+import org.kingcobra.market.MarketCommands.Unsubscribe;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.MessageId;
+import org.kingcobra.market.PurchaseOrder;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
 
 /** The market's rows. Eve sends the largest commands, after others have filled the market's tables. */
 public final class MarketCosts {
@@ -63,7 +63,7 @@ public final class MarketCosts {
     public static final ServiceCosts COMMANDS = new ServiceCosts(
                     "market",
                     Ledger.mount(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE)),
-                    RequestService.mount(MINT.id()))
+                    MarketService.mount(MINT.id()))
             .add("define type, all taken", replica -> {
                 crowd(replica, MarketLimits.TYPES, MarketLimits.TYPES_PER_CLIENT, i -> type(1_000 + i));
                 return commands(MANY, i -> type(100_000 + i));

@@ -70,10 +70,10 @@ import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.TrailProof;
-import org.kingcobra.request.LegacyImport;
-import org.kingcobra.request.LegacyImport.LegacyMessage;
-import org.kingcobra.request.MessageHeader;
-import org.kingcobra.request.MessageId;
+import org.kingcobra.market.LegacyImport;
+import org.kingcobra.market.LegacyImport.LegacyMessage;
+import org.kingcobra.market.MessageHeader;
+import org.kingcobra.market.MessageId;
 import org.kingcobra.sim.scenario.Scenario;
 
 /** Our decoders. Each must return for any bytes, or throw only its documented exceptions. */

@@ -60,7 +60,7 @@ class ArchitectureTest {
     private static final String ROOT = "org.kingcobra.";
     private static final Path PUBLIC_TYPES = Path.of("../../docs/reference/public-types.txt");
 
-    private static final String SERVICES = "mac.. request.. court.. fusion..";
+    private static final String SERVICES = "mac.. market.. court.. fusion..";
     private static final String LIBRARIES = "bft.. http.. sim.. advice.. bench.load bench.measure " + SERVICES;
 
     /** The code of bft-core that must give equal effects for equal input, on every replica. */
@@ -73,8 +73,7 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> PURE = in(REPLICATED_CORE
                     + " bft.crypto bft.internal.client bft.internal.replica sim.. advice.. demo.. workload.. planted.. "
                     + "picture.. " + SERVICES)
-            .and(not(in(
-                    "sim.junit.. sim.live.. bft.internal.wire mac.wire request.internal request.typed court.client")))
+            .and(not(in("sim.junit.. sim.live.. bft.internal.wire mac.wire market.internal market.typed court.client")))
             .or(called("ChainPoint BatchRange BatchRangeIndex HistoryGapRepair SignedHead"));
 
     /** The files under the pure log, and the thread that writes them. */
@@ -217,7 +216,7 @@ class ArchitectureTest {
     void noFloatingPointNumberDecides() {
         noMembers()
                 .that()
-                .areDeclaredInClassesThat(in("fusion request court court.internal.."))
+                .areDeclaredInClassesThat(in("fusion market court court.internal.."))
                 .should(ArchCondition.from(describe(
                         "name a floating-point type",
                         (JavaMember member) -> member.getAllInvolvedRawTypes().stream()
@@ -310,8 +309,8 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            mac.. request.. court.. fusion.. | bft.internal..
-            request                          | court.. advice.. fusion.. request.typed request.internal
+            mac.. market.. court.. fusion.. | bft.internal..
+            market                          | court.. advice.. fusion.. market.typed market.internal
             mac.ledger                       | mac mac.wire
             bench.measure                    | bft.. sim.. mac.. cli.. bench.compare bench.peer bench.ledger
             bench.*..                        | bench

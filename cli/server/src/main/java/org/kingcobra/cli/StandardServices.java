@@ -34,7 +34,7 @@ import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.exchange.StockExchange;
-import org.kingcobra.request.RequestService;
+import org.kingcobra.market.MarketService;
 
 /**
  * The services that {@code kingcobra replica} mounts by default. Their settings are part of the group's configuration.
@@ -93,7 +93,7 @@ public final class StandardServices {
                             SUPPLY_CAP,
                             cap -> Ledger.mount(LedgerConfiguration.defaults(authority, Long.parseLong(cap))));
                 case FUSION -> FusionService.MOUNT;
-                case MARKET -> RequestService.mount(authority);
+                case MARKET -> MarketService.mount(authority);
                 case COURT -> Court.mount(courtRules(settings, authority));
                 case EXCHANGE -> StockExchange.mount(authority);
                 case EVENTNET -> EventNetService.mount();

@@ -31,9 +31,9 @@ import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.ChannelSummary.Condition;
 import org.kingcobra.fusion.service.FusionRequests.ChannelOverview;
 import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
-import org.kingcobra.request.MarketCommands.ListTypes;
-import org.kingcobra.request.MarketCommands.TypeSupply;
-import org.kingcobra.request.MarketLimits;
+import org.kingcobra.market.MarketCommands.ListTypes;
+import org.kingcobra.market.MarketCommands.TypeSupply;
+import org.kingcobra.market.MarketLimits;
 
 /**
  * The one rule for the warnings of the console, a replica's metrics and {@code kingcobra status}, with the facts that it needs.

@@ -18,14 +18,14 @@ import org.kingcobra.court.Court;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.exchange.StockExchange;
-import org.kingcobra.request.RequestService;
+import org.kingcobra.market.MarketService;
 
 /** The user's active services. A row needs f+1 voters, so a faulty replica cannot invent a service or a version. */
 final class ServiceSection {
     private static final Set<String> STANDARD = Set.of(
             Ledger.NAME,
             FusionService.NAME,
-            RequestService.NAME,
+            MarketService.NAME,
             Court.NAME,
             StockExchange.NAME,
             EventNetService.NAME,

@@ -51,14 +51,14 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /** Members that trade, cheat and judge through public clients, so that a console has something to show. */
 public final class ConsoleTown {
@@ -103,7 +103,7 @@ public final class ConsoleTown {
         return new Mount[] {
             Ledger.mount(LedgerConfiguration.defaults(authority, 1_000_000_000)),
             FusionService.MOUNT,
-            RequestService.mount(authority),
+            MarketService.mount(authority),
             Court.mount(CourtRules.defaults(authority, List.of())),
             Services.mount(20, "witness", Witness::new)
         };

@@ -16,9 +16,9 @@ import org.kingcobra.court.Panel;
 import org.kingcobra.demo.TrialMarket.Deal;
 import org.kingcobra.demo.TrialMarket.Delivery;
 import org.kingcobra.demo.TrialMarket.Player;
-import org.kingcobra.request.MarketCommands;
-import org.kingcobra.request.MarketCommands.Trade;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.MarketCommands;
+import org.kingcobra.market.MarketCommands.Trade;
+import org.kingcobra.market.TypeId;
 
 /**
  * An attack on the market or the court. To add one, write its script and list it in {@link #ALL}.

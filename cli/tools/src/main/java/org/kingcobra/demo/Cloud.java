@@ -36,7 +36,7 @@ import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
-import org.kingcobra.request.RequestService;
+import org.kingcobra.market.MarketService;
 
 /** A whole cloud in one JVM: the ledger, fusion, the market and the court, with the members of a {@link Population}. */
 public final class Cloud implements AutoCloseable {
@@ -123,7 +123,7 @@ public final class Cloud implements AutoCloseable {
         return List.of(
                 Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP)),
                 FusionService.MOUNT,
-                RequestService.mount(authority),
+                MarketService.mount(authority),
                 Court.mount(CourtRules.defaults(authority, roll)
                         .withBond(MoneyAct.BOND)
                         .withAssumptions(new PanelAssumptions(

@@ -19,17 +19,17 @@ import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.CourtStatus;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
-import org.kingcobra.request.MarketClient;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.MessageId;
-import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketClient;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.MessageId;
+import org.kingcobra.market.PurchaseOrder;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /** The trade of each round: buyers order, sellers deliver or do not, and buyers dispute. */
 final class MarketAct {

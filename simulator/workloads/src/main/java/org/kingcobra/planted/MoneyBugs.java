@@ -21,7 +21,7 @@ final class MoneyBugs {
                         "each-silent-seller-gets-a-try",
                         "the market counts tries and setbacks by key instead of by party",
                         new Edit(
-                                "org.kingcobra.request.SellerSelector",
+                                "org.kingcobra.market.SellerSelector",
                                 "return service.space().journal().storage().accounts().of(key);",
                                 "return key;")),
                 bug(

@@ -7,7 +7,7 @@ import java.util.List;
 /** Bugs in the execution of batches and in the services. */
 final class ServiceBugs {
     private static final String INTERNAL = "org.kingcobra.bft.internal.";
-    private static final String REQUEST = "org.kingcobra.request.";
+    private static final String REQUEST = "org.kingcobra.market.";
     private static final String COURT = "org.kingcobra.court.";
 
     private ServiceBugs() {}

@@ -52,16 +52,16 @@ import org.kingcobra.mac.exchange.ExchangeRequests;
 import org.kingcobra.mac.exchange.LimitOrder;
 import org.kingcobra.mac.exchange.Stock;
 import org.kingcobra.mac.exchange.StockExchange;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.ListOffers;
-import org.kingcobra.request.MarketCommands.LookUpTrade;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.ListOffers;
+import org.kingcobra.market.MarketCommands.LookUpTrade;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /** One replica with a folder runs honest business on all standard services, by a manual clock. Any refusal fails the test. */
 class YearsOfBusinessIT {
@@ -88,7 +88,7 @@ class YearsOfBusinessIT {
                         .withManualClock(() -> Instant.EPOCH.plus(nowMicros.get(), ChronoUnit.MICROS)),
                 Ledger.mount(LedgerConfiguration.defaults(root, 1_000_000_000_000L)),
                 FusionService.MOUNT,
-                RequestService.mount(root),
+                MarketService.mount(root),
                 Court.mount(CourtRules.defaults(root, Lists.transform(arbiters, YearsOfBusinessIT::key))),
                 StockExchange.mount(root),
                 IdempotencyService.mount(),

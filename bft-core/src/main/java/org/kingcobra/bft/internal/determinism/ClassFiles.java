@@ -32,7 +32,7 @@ final class ClassFiles {
 
     /** The packages of the standard services, with dots or slashes. */
     static final Pattern STANDARD_SERVICE =
-            Pattern.compile("org[./]kingcobra[./](bft[./](idempotency|time)|mac|request|court|fusion)[./]");
+            Pattern.compile("org[./]kingcobra[./](bft[./](idempotency|time)|mac|market|court|fusion)[./]");
 
     private static final int MAJOR_VERSION_OFFSET = 6;
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.http.internal.JsonEncoder;
-import org.kingcobra.request.MessageId;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.MessageId;
+import org.kingcobra.market.RequestId;
 
 /** Keys as people write them: by a name from the group's configuration, or as 64 hexadecimal digits. */
 record AddressBook(Map<String, ClientId> keys) {

@@ -187,7 +187,7 @@ class BootstrapCommandsTest {
         assertEquals(List.of("fusion", "idempotency"), mounted("sensors", "--standard-services=fusion"));
         assertEquals(
                 7, mounted("all", "--standard-services", "--set", "bond=200").size());
-        assertEquals(List.of("mac", "request", "idempotency"), mounted("one", "--standard-services=ledger,market"));
+        assertEquals(List.of("mac", "market", "idempotency"), mounted("one", "--standard-services=ledger,market"));
         init("two", "abcd", "--standard-services=market,ledger");
         assertEquals(Files.readString(file("one")), Files.readString(file("two")));
         assertRefused("the market needs the ledger", "abcd", "--standard-services=market");

@@ -24,13 +24,13 @@ import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DefineType;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -100,7 +100,7 @@ final class Commerce {
                     service.space().journal().storage().assumeHeap(8L * ROLLS * ROLL_BYTES);
                     return new LedgerService(money, service);
                 }),
-                RequestService.mount(ClientId.AUTHORITY),
+                MarketService.mount(ClientId.AUTHORITY),
                 Court.mount(CourtRules.defaults(ClientId.AUTHORITY, List.of(ARBITER.id()))));
     }
 

@@ -44,21 +44,21 @@ import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DeclineRequest;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.ListTypes;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.Trade;
-import org.kingcobra.request.MarketCommands.TypeSupply;
-import org.kingcobra.request.MarketCommands.WithdrawOffer;
-import org.kingcobra.request.MarketEvents.RequestClosed;
-import org.kingcobra.request.MarketEvents.RequestOpened;
-import org.kingcobra.request.MessageId;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DeclineRequest;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.ListTypes;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.Trade;
+import org.kingcobra.market.MarketCommands.TypeSupply;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.MarketEvents.RequestClosed;
+import org.kingcobra.market.MarketEvents.RequestOpened;
+import org.kingcobra.market.MarketService;
+import org.kingcobra.market.MessageId;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.ServiceRequest.RequestState;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.report.SimReport;
 
@@ -235,7 +235,7 @@ final class CommerceOracle {
     }
 
     private void decline(ModelSales.Sale sale, BatchExecutor state) {
-        RequestState after = state.service(RequestService.class)
+        RequestState after = state.service(MarketService.class)
                 .request(sale.id())
                 .orElseThrow()
                 .state();
@@ -299,7 +299,7 @@ final class CommerceOracle {
     }
 
     private void compareSales(BatchExecutor state) {
-        RequestService service = state.service(RequestService.class);
+        MarketService service = state.service(MarketService.class);
         market.sales.forEach((id, sale) -> {
             // A dispute window is a delay, which a running clock lengthens by the age limit.
             long lateMicros = sale.stage() == ModelSales.SaleStage.DELIVERED ? ModelDelays.AGE_MICROS_MAX : 0;

@@ -20,13 +20,13 @@ import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.CourtStatus;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.mac.LedgerStatus;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketStatus;
-import org.kingcobra.request.OrderTerms;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketStatus;
+import org.kingcobra.market.OrderTerms;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
 
 /**
  * The expected offers, orders and warranties. It keeps no running sums, but adds up the unsettled sales for each decision. All

@@ -20,14 +20,14 @@ import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.Panel;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketCommands.Buy;
-import org.kingcobra.request.MarketCommands.DeclineRequest;
-import org.kingcobra.request.MarketCommands.Deliver;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.WithdrawOffer;
-import org.kingcobra.request.OrderTerms;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.TypeId;
+import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.DeclineRequest;
+import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.OrderTerms;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.TypeId;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Random steps of trades. Sellers often bring their money or their limit to the very edge of what a warranty needs. */

@@ -16,7 +16,7 @@ import org.kingcobra.court.Matter;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.Litigant;
-import org.kingcobra.request.RequestId;
+import org.kingcobra.market.RequestId;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;

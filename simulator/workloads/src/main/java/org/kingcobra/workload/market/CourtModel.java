@@ -47,11 +47,11 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketCommands.RegisterOffer;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 

@@ -30,7 +30,7 @@ import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.request.MarketEvents;
+import org.kingcobra.market.MarketEvents;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model.Order;

@@ -28,12 +28,12 @@ import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
-import org.kingcobra.request.MarketCommands.ReplyToRequest;
-import org.kingcobra.request.MarketEvents;
-import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketEvents;
+import org.kingcobra.market.PurchaseOrder;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.ServiceRequest.RequestState;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 

@@ -16,8 +16,8 @@ import org.kingcobra.court.CourtRules;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.RequestService;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.MarketService;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
@@ -67,7 +67,7 @@ final class MarketSession implements Session {
         return ImmutableList.of(
                 Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP)),
                 FusionService.MOUNT,
-                RequestService.mount(authority),
+                MarketService.mount(authority),
                 Court.mount(CourtRules.defaults(authority, setting.clients())
                         .withBond(BOND)
                         .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))),

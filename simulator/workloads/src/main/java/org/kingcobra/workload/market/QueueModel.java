@@ -9,12 +9,12 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.request.MarketCommands.Acknowledge;
-import org.kingcobra.request.MarketCommands.ClaimItem;
-import org.kingcobra.request.MarketCommands.ClaimedItem;
-import org.kingcobra.request.MarketCommands.Enqueue;
-import org.kingcobra.request.MarketCommands.EnqueuedItem;
-import org.kingcobra.request.MarketStatus;
+import org.kingcobra.market.MarketCommands.Acknowledge;
+import org.kingcobra.market.MarketCommands.ClaimItem;
+import org.kingcobra.market.MarketCommands.ClaimedItem;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MarketCommands.EnqueuedItem;
+import org.kingcobra.market.MarketStatus;
 
 /** A reference model of the queue: its items in order, and each claim with its holder and deadline. */
 final class QueueModel {

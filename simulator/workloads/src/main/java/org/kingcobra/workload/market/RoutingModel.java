@@ -12,11 +12,11 @@ import java.util.TreeSet;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtService;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.request.OrderTerms;
-import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.ServiceRequest;
-import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.market.OrderTerms;
+import org.kingcobra.market.PurchaseOrder;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.ServiceRequest.RequestState;
 
 /** A reference model of the orders, built from commands and events. Each holds one price and one fee, and meets a seller once. */
 final class RoutingModel {

@@ -42,7 +42,7 @@ import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
-import org.kingcobra.request.RequestService;
+import org.kingcobra.market.MarketService;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent.Executed;
@@ -63,7 +63,7 @@ class MarketInvariantsTest {
     private final ServiceHarness harness = ServiceHarness.with(
             Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 1_000)),
             FusionService.MOUNT,
-            RequestService.mount(MINT.id()),
+            MarketService.mount(MINT.id()),
             Court.mount(CourtRules.defaults(MINT.id(), List.of())));
     private final MarketModel model = new MarketModel(new ActivityCounts());
     private final Violations findings = new Violations();

@@ -1,0 +1,70 @@
+package org.kingcobra.market;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.util.regex.Pattern;
+
+/** Checks for the constructors of the market's records. Each throws an {@link IllegalArgumentException}. */
+final class MarketArguments {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1," + MarketLimits.NAME_CHARACTERS + "}");
+
+    private MarketArguments() {}
+
+    static void name(String label, String name) {
+        checkArgument(
+                NAME.matcher(name).matches(),
+                "expected a %s name of 1 to %s letters, digits, '.', '_' or '-'",
+                label,
+                MarketLimits.NAME_CHARACTERS);
+    }
+
+    static void price(long price) {
+        within("price", price, 0, MarketLimits.PRICE_MAX);
+    }
+
+    static void warranty(int percent) {
+        within("warranty in percent", percent, 0, MarketLimits.WARRANTY_PERCENT_MAX);
+    }
+
+    static void loss(long amount) {
+        within("loss", amount, 0, Long.MAX_VALUE);
+    }
+
+    static void timeFrame(long micros) {
+        within("time frame in microseconds", micros, 0, MarketLimits.TIME_FRAME_MICROS_MAX);
+    }
+
+    static void lease(long micros) {
+        within("lease in microseconds", micros, 1, MarketLimits.LEASE_MICROS_MAX);
+    }
+
+    static void count(String label, int count, int most) {
+        within("count of " + label, count, 1, most);
+    }
+
+    static void number(String label, long number) {
+        within(label + " number", number, 1, Long.MAX_VALUE);
+    }
+
+    private static void within(String label, long value, long least, long most) {
+        checkArgument(value >= least && value <= most, "expected a %s of %s to %s, got %s", label, least, most, value);
+    }
+
+    static void body(ByteString body) {
+        checkArgument(
+                body.size() <= MarketLimits.BODY_BYTES,
+                "expected a body of at most %s bytes, got %s",
+                MarketLimits.BODY_BYTES,
+                body.size());
+    }
+
+    static void text(String label, String text) {
+        checkArgument(
+                !text.isBlank() && text.length() <= MarketLimits.SUGGESTION_CHARACTERS,
+                "expected a %s of 1 to %s characters, got %s",
+                label,
+                MarketLimits.SUGGESTION_CHARACTERS,
+                text.length());
+    }
+}

@@ -1,0 +1,386 @@
+package org.kingcobra.market;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.market.MarketEvents.TopicMessage;
+
+/**
+ * The market's commands, queries and answers, beside {@link PurchaseOrder}. Send them with {@link Client#call}.
+ * A constructor throws an {@link IllegalArgumentException} for an argument outside the
+ * {@link MarketLimits}.
+ */
+public final class MarketCommands {
+    private MarketCommands() {}
+
+    /** Defines a type. With a schema, it takes only offers and orders that name the same schema. */
+    public record DefineType(TypeId type, String name, Optional<Digest> schema, TypeTerms terms)
+            implements Command<Done> {
+        public DefineType {
+            MarketArguments.name("type", name);
+        }
+
+        /** Defines a type with {@link TypeTerms#NONE}. */
+        public DefineType(TypeId type, String name, Optional<Digest> schema) {
+            this(type, name, schema, TypeTerms.NONE);
+        }
+    }
+
+    /** Deletes a type that the client has defined, unless somebody offers it. */
+    public record DeleteType(TypeId type) implements Command<Done> {}
+
+    /** Asks for the definition of a type. */
+    public record LookUpType(TypeId type) implements Query<RequestType> {}
+
+    /**
+     * Offers a service, or changes the client's offer. Open requests keep their price.
+     *
+     * @param timeFrameMicros how long the provider may take; 0 stands for the longest time frame
+     * @param warrantyPercent the share of the price that each delivery locks, and that a lost case takes. If empty, it is
+     *     {@link OrderTerms#DEFAULT_WARRANTY_PERCENT}. A type without a dispute window has no warranty
+     * @param lossMax the most that the provider is ready to lose in this type from now on. The market refuses each sale
+     *     whose warranty could take it beyond that
+     */
+    public record RegisterOffer(
+            TypeId type,
+            String name,
+            long price,
+            long timeFrameMicros,
+            Optional<Digest> schema,
+            Optional<Integer> warrantyPercent,
+            Optional<Long> lossMax)
+            implements Command<Done> {
+        public RegisterOffer {
+            MarketArguments.name("service", name);
+            MarketArguments.price(price);
+            MarketArguments.timeFrame(timeFrameMicros);
+            warrantyPercent.ifPresent(MarketArguments::warranty);
+            lossMax.ifPresent(MarketArguments::loss);
+        }
+
+        /** Offers with the default warranty, and without a limit on the loss. */
+        public RegisterOffer(TypeId type, String name, long price, long timeFrameMicros, Optional<Digest> schema) {
+            this(type, name, price, timeFrameMicros, schema, Optional.empty(), Optional.empty());
+        }
+    }
+
+    /** Ends the client's offer. Its open requests stay open. */
+    public record WithdrawOffer(TypeId type) implements Command<Done> {}
+
+    /** Asks for one page of a type's offers, sorted by provider. */
+    public record ListOffers(TypeId type, Optional<ClientId> afterProvider) implements Query<OfferPage> {}
+
+    /** At most {@link MarketLimits#LISTED_OFFERS} offers. */
+    public record OfferPage(List<ServiceOffer> offers, boolean hasMore) {}
+
+    /** Asks for at most {@link MarketLimits#LISTED_TYPES} types, by number. */
+    public record ListTypes(Optional<TypeId> after) implements Query<List<TypeSupply>> {}
+
+    /**
+     * A type with its supply.
+     *
+     * @param providers those of its first {@link MarketLimits#LISTED_OFFERS} offers within their limit on the loss, whatever their standing
+     */
+    public record TypeSupply(TypeId type, String name, ClientId definer, List<ClientId> providers) {}
+
+    /**
+     * Orders a type without a schema, and pays the seller's price into escrow, with change. Each such command is a new order.
+     *
+     * @param seller if empty, the market chooses. It then passes the order on when a seller declines it or lets it expire
+     * @param timeFrame how long the buyer waits for each seller; if empty, as long as its offer says
+     * @param terms if empty, {@link OrderTerms#DEFAULT}
+     */
+    public record Buy(
+            TypeId type,
+            long priceMax,
+            String text,
+            Optional<ClientId> seller,
+            Optional<Duration> timeFrame,
+            Optional<OrderTerms> terms)
+            implements Command<Trade> {
+        public Buy {
+            MarketArguments.price(priceMax);
+            MarketArguments.body(ByteString.copyFromUtf8(text));
+            timeFrame.map(TimeUnit.MICROSECONDS::convert).ifPresent(MarketArguments::timeFrame);
+        }
+
+        /** Orders on the default terms. */
+        public Buy(TypeId type, long priceMax, String text, Optional<ClientId> seller, Optional<Duration> timeFrame) {
+            this(type, priceMax, text, seller, timeFrame, Optional.empty());
+        }
+
+        /** Orders from any seller. */
+        public Buy(TypeId type, long priceMax, String text) {
+            this(type, priceMax, text, Optional.empty(), Optional.empty());
+        }
+
+        /** The same order on these terms. */
+        public Buy on(OrderTerms signed) {
+            return new Buy(type, priceMax, text, seller, timeFrame, Optional.of(signed));
+        }
+    }
+
+    /** As {@link ReplyToRequest}, with text, at the agreed price. */
+    public record Deliver(RequestId request, String text) implements Command<Trade> {
+        public Deliver {
+            MarketArguments.body(ByteString.copyFromUtf8(text));
+        }
+    }
+
+    /** As {@link LookUpRequest}, with text. */
+    public record LookUpTrade(RequestId request) implements Query<Trade> {}
+
+    /**
+     * A request in short.
+     *
+     * @param text the order while it is open, and then the goods or the reason for a decline; empty unless that is UTF-8
+     */
+    public record Trade(
+            RequestId request, ServiceRequest.RequestState state, ClientId seller, long price, Optional<String> text) {
+        static Trade of(ServiceRequest request) {
+            ByteString bytes =
+                    request.isOpen() ? request.body() : request.settlement().reply();
+            return new Trade(
+                    request.id(),
+                    request.state(),
+                    request.provider(),
+                    request.terms().price(),
+                    Optional.of(bytes).filter(ByteString::isValidUtf8).map(ByteString::toStringUtf8));
+        }
+    }
+
+    /** Delivers the goods and collects the price: both or neither. The charge must equal the agreed price. */
+    public record ReplyToRequest(RequestId request, long charge, ByteString goods) implements Command<ServiceRequest> {
+        public ReplyToRequest {
+            MarketArguments.price(charge);
+            MarketArguments.body(goods);
+        }
+    }
+
+    /** Ends a request that its provider will not serve. The buyer gets the reason and the price. */
+    public record DeclineRequest(RequestId request, String reason) implements Command<ServiceRequest> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the reason is longer than {@link MarketLimits#DECLINE_REASON_CHARACTERS}
+         */
+        public DeclineRequest {
+            checkArgument(
+                    reason.length() <= MarketLimits.DECLINE_REASON_CHARACTERS,
+                    "expected a reason of at most %s characters, got %s",
+                    MarketLimits.DECLINE_REASON_CHARACTERS,
+                    reason.length());
+        }
+    }
+
+    /** Asks for a request that is open or still remembered. */
+    public record LookUpRequest(RequestId request) implements Query<ServiceRequest> {}
+
+    /** Asks for the oldest {@link MarketLimits#LISTED_REQUESTS} requests of a type that wait for a provider's reply. */
+    public record ListOpenRequests(TypeId type, ClientId provider) implements Query<List<RequestId>> {}
+
+    /** Creates a topic that the client owns. */
+    public record CreateTopic(String topic) implements Command<Done> {
+        public CreateTopic {
+            MarketArguments.name("topic", topic);
+        }
+    }
+
+    /** Deletes a topic that the client owns, with its messages. */
+    public record DeleteTopic(String topic) implements Command<Done> {
+        public DeleteTopic {
+            MarketArguments.name("topic", topic);
+        }
+    }
+
+    /** Appends a message to a topic, and answers with its number. */
+    public record PublishMessage(String topic, ByteString body) implements Command<Long> {
+        public PublishMessage {
+            MarketArguments.name("topic", topic);
+            MarketArguments.body(body);
+        }
+    }
+
+    /** Subscribes to a topic, and answers with the number of its next message. */
+    public record Subscribe(String topic) implements Command<Long> {
+        public Subscribe {
+            MarketArguments.name("topic", topic);
+        }
+    }
+
+    /** Ends a subscription, also one to a deleted topic. */
+    public record Unsubscribe(String topic) implements Command<Done> {
+        public Unsubscribe {
+            MarketArguments.name("topic", topic);
+        }
+    }
+
+    /**
+     * Fetches 1 to {@link MarketLimits#FETCH_MESSAGES} retained messages for a subscriber. It is a command because it
+     * marks topic and subscription as used.
+     */
+    public record FetchMessages(String topic, long fromNumber, int most) implements Command<MessagePage> {
+        public FetchMessages {
+            MarketArguments.name("topic", topic);
+            MarketArguments.number("message", fromNumber);
+            MarketArguments.count("messages", most, MarketLimits.FETCH_MESSAGES);
+        }
+    }
+
+    /**
+     * Part of a topic.
+     *
+     * @param nextNumber the number of the message that will be published next
+     */
+    public record MessagePage(List<TopicMessage> messages, long nextNumber) {}
+
+    /** Creates a queue that the client owns, for 1 to {@link MarketLimits#QUEUE_ITEMS} items. */
+    public record CreateQueue(String queue, int capacityItems) implements Command<Done> {
+        public CreateQueue {
+            MarketArguments.name("queue", queue);
+            MarketArguments.count("items", capacityItems, MarketLimits.QUEUE_ITEMS);
+        }
+    }
+
+    /** Deletes a queue that the client owns, with its items. */
+    public record DeleteQueue(String queue) implements Command<Done> {
+        public DeleteQueue {
+            MarketArguments.name("queue", queue);
+        }
+    }
+
+    /** Appends an item to a queue. A full queue refuses it as {@link MarketStatus#QUEUE_FULL}. */
+    public record Enqueue(String queue, ByteString body) implements Command<EnqueuedItem> {
+        public Enqueue {
+            MarketArguments.name("queue", queue);
+            MarketArguments.body(body);
+        }
+    }
+
+    /**
+     * The answer to {@link Enqueue}.
+     *
+     * @param freeItems how many more items of this size the queue takes
+     */
+    public record EnqueuedItem(long number, int freeItems) {}
+
+    /** Leases the first ready item for at most an hour, or is refused as {@link MarketStatus#QUEUE_EMPTY}. */
+    public record ClaimItem(String queue, long leaseMicros) implements Command<ClaimedItem> {
+        public ClaimItem {
+            MarketArguments.name("queue", queue);
+            MarketArguments.lease(leaseMicros);
+        }
+    }
+
+    /** A leased item. Unless it is acknowledged before that agreed time, others can claim it again. */
+    public record ClaimedItem(QueueItem item, long leaseUntilMicros) {}
+
+    /** Removes an item that the client has claimed. It is refused once the lease has ended. */
+    public record Acknowledge(String queue, long number) implements Command<Done> {
+        public Acknowledge {
+            MarketArguments.name("queue", queue);
+            MarketArguments.number("item", number);
+        }
+    }
+
+    /** Makes a suggestion, and answers with its number. */
+    public record MakeSuggestion(String text) implements Command<Long> {
+        public MakeSuggestion {
+            MarketArguments.text("suggestion", text);
+        }
+    }
+
+    /** Accepts or declines a suggestion permanently. Only the authority may send it. */
+    public record DecideSuggestion(long number, boolean accept, String reason) implements Command<Done> {
+        public DecideSuggestion {
+            MarketArguments.number("suggestion", number);
+            MarketArguments.text("reason", reason);
+        }
+    }
+
+    /** Asks for at most {@link MarketLimits#LISTED_SUGGESTIONS} open and decided suggestions, by number. */
+    public record ListSuggestions(long fromNumber) implements Query<List<Suggestion>> {
+        public ListSuggestions {
+            MarketArguments.number("suggestion", fromNumber);
+        }
+    }
+
+    /**
+     * A kind of service, defined once.
+     *
+     * @param schema the digest of the schema of its orders and goods; empty if they are free-form bytes
+     */
+    public record RequestType(String name, ClientId definer, Optional<Digest> schema, TypeTerms terms) {
+        public RequestType {
+            MarketArguments.name("type", name);
+        }
+    }
+
+    /**
+     * An item of a queue.
+     *
+     * @param number its position in the order of arrival, from 1
+     * @param deliveries how often it was claimed; above 1, an earlier claim was not acknowledged
+     */
+    public record QueueItem(long number, ClientId publisher, int deliveries, ByteString body) {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the number or the body is outside the {@link MarketLimits}, or the
+         *     deliveries are negative
+         */
+        public QueueItem {
+            MarketArguments.number("item", number);
+            MarketArguments.body(body);
+            checkArgument(deliveries >= 0, "expected at least 0 deliveries, got %s", deliveries);
+        }
+
+        QueueItem deliveredOnceMore() {
+            return new QueueItem(number, publisher, Math.addExact(deliveries, 1), body);
+        }
+    }
+
+    /**
+     * A proposal that a person decides on. It is open at first, and then permanently accepted or declined.
+     *
+     * @param reason the reason for the decision; empty while it is open
+     */
+    public record Suggestion(long number, ClientId author, String text, State state, String reason) {
+        /** The state of a suggestion. */
+        public enum State {
+            OPEN,
+            ACCEPTED,
+            DECLINED
+        }
+
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException if the number or a text is outside the {@link MarketLimits}, or an open
+         *     suggestion has a reason
+         */
+        public Suggestion {
+            MarketArguments.number("suggestion", number);
+            MarketArguments.text("suggestion", text);
+            if (state == State.OPEN) {
+                checkArgument(reason.isEmpty(), "expected no reason yet");
+            } else {
+                MarketArguments.text("reason", reason);
+            }
+        }
+
+        Suggestion decided(State decision, String why) {
+            return new Suggestion(number, author, text, decision, why);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package org.kingcobra.market;
+
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Invocation;
+
+/** The events that the market publishes to clients. */
+public final class MarketEvents {
+    private MarketEvents() {}
+
+    /** A buyer has published a request. The subject is its type. */
+    public record RequestOpened(ServiceRequest request) {}
+
+    /** A request has ended, with or without a reply. The subject is its buyer. */
+    public record RequestClosed(ServiceRequest request) {}
+
+    static String subject(TypeId type) {
+        return Integer.toString(type.number());
+    }
+
+    static String subject(ClientId client) {
+        return client.toHex();
+    }
+
+    /** Notifies the owner of an entry that was displaced. */
+    static void removed(Removal.Kind kind, Object name, ClientId owner, Invocation call) {
+        call.publish(subject(owner), new Removal(kind, name.toString(), owner));
+    }
+
+    /**
+     * One message of a topic, which is also the event's subject.
+     *
+     * @param number counted within the topic from 1, without a gap
+     * @param source the operation that published it; the operation numbers of one instance rise within a topic
+     */
+    public record TopicMessage(long number, OperationId source, ByteString body) {
+        public TopicMessage {
+            MarketArguments.number("message", number);
+            MarketArguments.body(body);
+        }
+    }
+
+    /**
+     * The market has removed an entry without its owner's request. Another client has
+     * displaced it from a full table. The subject is the owner.
+     *
+     * @param name the name of a topic or queue, the topic of a subscription, the number of a type or suggestion, or the
+     *     type of an offer
+     */
+    public record Removal(Kind kind, String name, ClientId owner) {
+        /** The kind of thing that was removed. */
+        public enum Kind {
+            TYPE,
+            OFFER,
+            TOPIC,
+            SUBSCRIPTION,
+            QUEUE,
+            SUGGESTION
+        }
+    }
+}

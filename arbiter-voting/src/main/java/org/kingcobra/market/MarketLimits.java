@@ -1,0 +1,108 @@
+package org.kingcobra.market;
+
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.state.Leases;
+
+/**
+ * The limits that bound the size of the market's replicated state.
+ *
+ * <p>A trade is charged to the storage quota of its buyer's account. Every other entry is leased: it remains until its
+ * owner removes it, or until it is evicted from a full table. See {@link LeasedMap}.
+ */
+public final class MarketLimits {
+    public static final int NAME_CHARACTERS = 64;
+    public static final int BODY_BYTES = 4 << 10;
+    /** The highest price, which keeps every sum of prices within a {@code long}. */
+    public static final long PRICE_MAX = 1L << 53;
+
+    public static final long SECOND_MICROS = 1_000_000;
+    public static final long HOUR_MICROS = 3_600 * SECOND_MICROS;
+    public static final long DAY_MICROS = 24 * HOUR_MICROS;
+    /** The longest time frame, which also applies to an offer without one. So money is never held indefinitely. */
+    public static final long TIME_FRAME_MICROS_MAX = 7 * DAY_MICROS;
+
+    /** In a full table, only a client with more at stake can displace an entry that was used within this time. */
+    public static final long GRACE_MICROS = DAY_MICROS;
+
+    public static final int TYPES_PER_CLIENT = 64;
+    public static final int TYPES = 8_192;
+    public static final int OFFERS_PER_CLIENT = 64;
+    public static final int OFFERS = 16_384;
+    /** The most offers in one answer. */
+    public static final int LISTED_OFFERS = 256;
+
+    public static final int OPEN_REQUESTS_PER_BUYER = 256;
+
+    /** The most open requests in one answer. */
+    public static final int LISTED_REQUESTS = 1_024;
+
+    public static final int WARRANTY_PERCENT_MAX = 1_000;
+
+    /** How long the number of a removed type with a dispute window takes no other definition. */
+    public static final long RETIRED_TYPE_MICROS = 30 * DAY_MICROS;
+
+    /** The most sellers that the market tries for one order. */
+    public static final int SELLERS_PER_ORDER = 8;
+
+    /** How long a seller ranks last after a decline, an expiry or a lost dispute. */
+    public static final long SETBACK_MICROS = HOUR_MICROS;
+
+    /** The most types in one answer. */
+    public static final int LISTED_TYPES = 256;
+
+    /** The newest events that followers can read, within {@link #EVENT_BYTES}. */
+    public static final int EVENTS = 100_000;
+
+    public static final int EVENT_BYTES = 64 << 20;
+
+    public static final int COINS_PER_REQUEST = 256;
+    public static final int DECLINE_REASON_CHARACTERS = 256;
+    /** Message ids whose boot epoch is further ahead of agreed time are refused. */
+    public static final long BOOT_AHEAD_MICROS_MAX = DAY_MICROS;
+    /**
+     * The number of floors, which record the highest forgotten message id. Buyers' nodes with the same hash share one.
+     */
+    public static final int FLOORS = 65_536;
+    /** How long a closed request is remembered, with its goods. */
+    public static final long CLOSED_REQUEST_MICROS = 7 * DAY_MICROS;
+
+    public static final int TOPICS_PER_CLIENT = 64;
+    public static final int TOPICS = 1_024;
+    public static final int SUBSCRIPTIONS_PER_CLIENT = 256;
+    public static final int SUBSCRIPTIONS = 16_384;
+    /** The messages that each topic retains, within {@link #RETAINED_BYTES}, regardless of other topics. */
+    public static final int RETAINED_MESSAGES = 256;
+
+    public static final int RETAINED_BYTES = 32 << 10;
+    /** The bytes that a message or a queue's item is charged beside its body. */
+    public static final int MESSAGE_OVERHEAD_BYTES = 128;
+    /** The most messages in one answer. */
+    public static final int FETCH_MESSAGES = 256;
+
+    public static final int QUEUES_PER_CLIENT = 16;
+    public static final int QUEUES = 256;
+    /** The largest capacity that a queue's owner may choose. */
+    public static final int QUEUE_ITEMS = 4_096;
+    /** The bytes that each queue can hold, regardless of other queues. */
+    public static final int QUEUE_BYTES = 64 << 10;
+
+    public static final int CLAIMS_PER_CLIENT = 256;
+    public static final long LEASE_MICROS_MAX = HOUR_MICROS;
+
+    public static final int SUGGESTION_CHARACTERS = 4_096;
+    public static final int OPEN_SUGGESTIONS_PER_CLIENT = 16;
+    public static final int OPEN_SUGGESTIONS = 512;
+    public static final int LISTED_SUGGESTIONS = 32;
+
+    private MarketLimits() {}
+
+    /** The bytes that a message or an item counts for. */
+    static int occupiedBytes(ByteString body) {
+        return body.size() + MESSAGE_OVERHEAD_BYTES;
+    }
+
+    static Leases.Terms leases(int inAll, int perClient) {
+        return new Leases.Terms(inAll, perClient, Long.MAX_VALUE, GRACE_MICROS);
+    }
+}

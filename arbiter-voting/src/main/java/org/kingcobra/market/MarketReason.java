@@ -1,0 +1,46 @@
+package org.kingcobra.market;
+
+import java.util.List;
+import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.model.Reason;
+
+/**
+ * The explanatory messages of the market. The wording may change freely. The constants' names and arguments are part of
+ * signed replies, and must never change.
+ */
+enum MarketReason implements Reason {
+    DISPUTE_FEE_HELD("in addition to the price, an order locks {0} for the fee of a dispute"),
+    COINS_VALUE("the coins are worth {0}"),
+    COURT_NOT_MOUNTED("mount the court, or define the type without a dispute window"),
+    TYPE_NUMBER_RESERVED(
+            "buyers may rely on the terms that this number had within the last 30 days: choose another number"),
+    SELLER_NEEDS_BOND("join the court with a bond before you sell"),
+    PRICE_LIMIT("expected at most {0}"),
+    TYPE_RECORDS_DIFFER("use the records with which {0} was defined, or another type number"),
+    MAY_NOT_TRADE("client {0} may not trade"),
+    TYPE_TERMS_DIFFER("the type's terms differ from those of the order: look it up again"),
+    OFFERED_WARRANTY("the offer has a warranty of {0}: ask for less, or choose another seller"),
+    NO_MATCHING_SELLER("no other seller in good standing offers it on these terms: look at the offers"),
+    WARRANTY_NOT_LOCKED(
+            "the seller cannot lock another warranty for this buyer: accept earlier goods, or let the seller add coins or raise its limit on the loss"),
+    ;
+
+    private final String sentence;
+
+    MarketReason(String sentence) {
+        this.sentence = sentence;
+    }
+
+    @Override
+    public String sentence() {
+        return sentence;
+    }
+
+    /** Registers these reasons with {@link Statuses}. */
+    public static final class Catalogue implements Statuses.Catalogue {
+        @Override
+        public List<Reason> reasons() {
+            return List.of(values());
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package org.kingcobra.market;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.market.MarketCommands.RequestType;
+import org.kingcobra.market.MarketEvents.Removal;
+
+/**
+ * The replicated service that runs the market, and settles its trades through the ledger.
+ *
+ * <p>It handles the {@link MarketCommands}, and refuses a request with a {@link MarketStatus}. Other services learn of
+ * finished requests through {@link RequestEnded}. If the group has a court, only clients in {@link Standing#GOOD}
+ * standing may sell, and request types may allow disputes ({@link MarketCourt}).
+ */
+public final class MarketService {
+    /** The market's tag in the order of services, and the issuer of its escrows. */
+    public static final int TAG = 4;
+
+    public static final String NAME = "market";
+
+    private final OfferCatalog registry;
+    private final RequestStore book;
+    private final SellerSelector router;
+    private final Payments payments;
+
+    private MarketService(Definition service, ClientId suggestionAuthority) {
+
+        service.temporaryRefusals(
+                MarketStatus.AGREED_TIME_UNKNOWN,
+                MarketStatus.REQUEST_ID_AHEAD_OF_TIME,
+                MarketStatus.WARRANTY_NOT_COVERED,
+                MarketStatus.QUEUE_FULL,
+                MarketStatus.QUEUE_EMPTY,
+                MarketStatus.QUOTA_EXHAUSTED,
+                MarketStatus.MARKET_FULL,
+                MarketStatus.PAYMENT_NOT_HELD,
+                MarketStatus.PAYMENT_NOT_RELEASED);
+        registry = new OfferCatalog(service);
+        book = new RequestStore(service);
+        router = new SellerSelector(service, book, registry);
+        payments = new Payments(service);
+        var unusedRequests = new RequestLifecycle(service, book, registry, router, payments);
+        service.retainEvents(MarketLimits.EVENTS, MarketLimits.EVENT_BYTES);
+
+        var unusedTopics = new Topics(service);
+        var unusedQueues = new Queues(service);
+        var unusedSuggestions = new Suggestions(service, service.setting("authority", suggestionAuthority));
+        service.event(Removal.class);
+        service.on(JointTransaction.Committed.class, (trade, call) -> admit(trade.transaction(), call));
+    }
+
+    /**
+     * Returns the mount of a market. All replicas of a group need the same authority.
+     *
+     * @param suggestionAuthority the client that accepts and declines suggestions
+     */
+    public static Mount mount(ClientId suggestionAuthority) {
+        return Services.mount(TAG, NAME, service -> new MarketService(service, suggestionAuthority));
+    }
+
+    /** A joint transaction is a trade, so a suspended client may neither send nor sign one. */
+    private static void admit(JointTransaction trade, Invocation call) {
+        Stream.concat(Stream.of(call.client()), trade.signers().stream())
+                .filter(party -> call.standing(party) == Standing.SUSPENDED)
+                .findFirst()
+                .ifPresent(party -> {
+                    throw new RefusedException(
+                            MarketStatus.SERVICE_REFUSED, MarketReason.MAY_NOT_TRADE.with(party.abbreviated()));
+                });
+    }
+
+    /** A request with its parties, terms and end, while it is remembered ({@link MarketLimits#CLOSED_REQUEST_MICROS}). */
+    public Optional<ServiceRequest> request(RequestId id) {
+        return book.get(id);
+    }
+
+    /**
+     * Ends the escrow of a reply whose type has a dispute window. The court calls this.
+     *
+     * @return whether the seller was paid. If the ledger cannot pay, or has refunded at its own deadline, the buyer keeps the price
+     */
+    public static boolean settle(RequestId id, boolean toSeller, Invocation call) {
+        return call.call(new Payments.SettleTrade(id, toSeller));
+    }
+
+    /** Pays the court the fee that a reply holds in escrow. This needs no change, so it works in a full ledger. */
+    public static void payFee(RequestId id, Invocation call) {
+        call.call(new Payments.PayFee(id));
+    }
+
+    /** The escrow that holds the price of an unsettled request. A free request has none. */
+    public Optional<EscrowId> escrow(RequestId id) {
+        return payments.escrow(id);
+    }
+
+    /** A provider's current offer of a type, if it has one. */
+    public Optional<ServiceOffer> offer(TypeId type, ClientId provider) {
+        return registry.offer(type, provider);
+    }
+
+    /**
+     * The court reports a lost dispute. The seller then ranks last for that buyer, for {@link MarketLimits#SETBACK_MICROS},
+     * and the warranty counts against its offer's limit on the loss.
+     */
+    public void lost(TypeId type, ClientId buyer, ClientId seller, long warranty, Invocation call) {
+        registry.lose(type, seller, warranty);
+        onAccountOf(buyer, () -> router.addSetback(type, buyer, seller, call));
+    }
+
+    /** Takes a step of a trade that is under way. Its buyer's account gets the bytes, and no quota refuses them. */
+    public void onAccountOf(ClientId buyer, Runnable step) {
+        book.onAccountOf(buyer, () -> {
+            step.run();
+            return Done.DONE;
+        });
+    }
+
+    /** The definition of a type, if it has one. */
+    public Optional<RequestType> type(TypeId type) {
+        return registry.type(type);
+    }
+
+    /**
+     * A request has ended in any way.
+     *
+     * @param body the order's body, which the closed request no longer holds
+     * @param isPassedOn whether it has ended only for this provider, and is now open at another under the same id
+     */
+    public record RequestEnded(ServiceRequest request, ByteString body, boolean isPassedOn) {}
+
+    /**
+     * The market's view of the court, which a typed service implements. The court receives
+     * {@link MarketService.RequestEnded}, and must call {@link MarketService#settle} once for each reply of a type
+     * with a dispute window.
+     */
+    public interface MarketCourt {
+        /** The tag of the service that may settle trades. */
+        int COURT_TAG = 5;
+
+        /**
+         * The seller's quality of service, from 0 to 1,000,000, or half of it from a decline until the next reply. The router
+         * prefers the highest, divided by the load.
+         */
+        int routingWeight(ClientId seller);
+
+        /** The amount that a buyer pays for a dispute. */
+        long disputeFee();
+
+        /** No case lasts this long. */
+        Duration maxCaseDuration();
+
+        /** Whether a seller can lock one more warranty for this buyer now. */
+        boolean covers(ClientId seller, ClientId buyer, TypeId type, long warranty, Invocation call);
+    }
+}

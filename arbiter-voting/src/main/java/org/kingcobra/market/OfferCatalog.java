@@ -1,0 +1,247 @@
+package org.kingcobra.market;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Ordered.Origin;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.MapRange;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.DeleteType;
+import org.kingcobra.market.MarketCommands.ListOffers;
+import org.kingcobra.market.MarketCommands.ListTypes;
+import org.kingcobra.market.MarketCommands.LookUpType;
+import org.kingcobra.market.MarketCommands.OfferPage;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.RequestType;
+import org.kingcobra.market.MarketCommands.TypeSupply;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.MarketEvents.Removal;
+import org.kingcobra.market.MarketService.MarketCourt;
+
+/** Stores the market's catalog: the request types that can be ordered, and the sellers' offers for each type. */
+final class OfferCatalog {
+    private record OfferKey(TypeId type, ClientId provider) {}
+
+    /** An offer with the type that it meant. It is void while the type's number has another name, schema or terms. */
+    private record StoredOffer(ServiceOffer offer, String typeName, Optional<Digest> schema, TypeTerms terms) {
+        boolean isOf(RequestType type) {
+            return typeName.equals(type.name()) && schema.equals(type.schema()) && terms.equals(type.terms());
+        }
+    }
+
+    private record RetiredType(DefineType definition, TimerId end) {}
+
+    private record RetirementEnd(TypeId type) {}
+
+    private final ServiceMap<TypeId, RetiredType> retired;
+    private final LeasedMap<TypeId, RequestType> types;
+    private final LeasedMap<OfferKey, StoredOffer> offers;
+    private final EnvelopeDigests envelopes = new EnvelopeDigests();
+
+    OfferCatalog(Definition service) {
+        retired = service.map("retired-types", TypeId.class, RetiredType.class);
+        service.timer(RetirementEnd.class, (end, call) -> retired.remove(end.type));
+        offers = service.leasedMap(
+                "offers",
+                OfferKey.class,
+                StoredOffer.class,
+                MarketLimits.leases(MarketLimits.OFFERS, MarketLimits.OFFERS_PER_CLIENT),
+                (offer, call) -> MarketEvents.removed(
+                        Removal.Kind.OFFER, offer.key().type().number(), offer.owner(), call));
+        types = service.leasedMap(
+                "types",
+                TypeId.class,
+                RequestType.class,
+                MarketLimits.leases(MarketLimits.TYPES, MarketLimits.TYPES_PER_CLIENT),
+                (type, call) -> {
+                    retire(type.key(), type.value(), call);
+                    MarketEvents.removed(Removal.Kind.TYPE, type.key().number(), type.owner(), call);
+                });
+        service.action(DefineType.class, this::define);
+        service.action(DeleteType.class, this::delete);
+        service.action(RegisterOffer.class, this::register);
+        service.action(WithdrawOffer.class, this::withdraw);
+        service.query(LookUpType.class, query -> types.require(query.type(), MarketStatus.TYPE_UNKNOWN));
+        service.query(ListOffers.class, this::list);
+        service.query(
+                ListTypes.class,
+                query -> query.after()
+                        .map(types.all()::after)
+                        .orElse(types.all())
+                        .entries()
+                        .limit(MarketLimits.LISTED_TYPES)
+                        .map(type -> supply(type.getKey(), type.getValue()))
+                        .toList());
+    }
+
+    private TypeSupply supply(TypeId id, RequestType type) {
+        return new TypeSupply(
+                id,
+                type.name(),
+                type.definer(),
+                offersOf(id)
+                        .filter(offer -> offer.warranty() <= offer.lossLeft())
+                        .limit(MarketLimits.LISTED_OFFERS)
+                        .map(ServiceOffer::provider)
+                        .toList());
+    }
+
+    private void define(DefineType command, Invocation call) {
+        call.require(!types.contains(command.type()), MarketStatus.TYPE_ALREADY_DEFINED);
+        call.require(
+                !command.terms().isDisputable()
+                        || call.context().findService(MarketCourt.class).isPresent(),
+                MarketStatus.NO_COURT,
+                MarketReason.COURT_NOT_MOUNTED.with());
+        retired.remove(command.type()).ifPresent(former -> {
+            call.require(
+                    former.definition.equals(command),
+                    MarketStatus.TYPE_ALREADY_DEFINED,
+                    MarketReason.TYPE_NUMBER_RESERVED.with());
+            call.cancel(former.end);
+        });
+        RequestType type = new RequestType(command.name(), call.client(), command.schema(), command.terms());
+        types.open(command.type(), type, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
+    }
+
+    private void delete(DeleteType command, Invocation call) {
+        RequestType type = types.require(command.type(), MarketStatus.TYPE_UNKNOWN);
+        call.require(type.definer().equals(call.client()), MarketStatus.NOT_THE_OWNER);
+        call.require(offersOf(command.type()).findFirst().isEmpty(), MarketStatus.TYPE_IS_OFFERED);
+        types.remove(command.type());
+        retire(command.type(), type, call);
+    }
+
+    /** An order may name its terms by the type's number alone, so that number must keep its meaning for a while. */
+    private void retire(TypeId id, RequestType type, Invocation call) {
+        if (type.terms().isDisputable()) {
+            retired.put(
+                    id,
+                    new RetiredType(
+                            new DefineType(id, type.name(), type.schema(), type.terms()),
+                            call.afterMicros(MarketLimits.RETIRED_TYPE_MICROS, new RetirementEnd(id))));
+        }
+    }
+
+    private void register(RegisterOffer command, Invocation call) {
+        call.require(call.standing(call.client()) != Standing.SUSPENDED, MarketStatus.SERVICE_REFUSED);
+        call.require(
+                call.standing(call.client()) == Standing.GOOD,
+                MarketStatus.NOT_A_MEMBER,
+                MarketReason.SELLER_NEEDS_BOND.with());
+        RequestType type = requireType(command.type(), command.schema());
+        call.require(
+                command.price() <= type.terms().priceMax(),
+                MarketStatus.PRICE_ABOVE_THE_LIMIT,
+                MarketReason.PRICE_LIMIT.with(type.terms().priceMax()));
+
+        ServiceOffer offer = new ServiceOffer(
+                command.type(),
+                call.client(),
+                command.name(),
+                command.price(),
+                command.timeFrameMicros(),
+                call.ordered().sequence(),
+                envelopes.digest(call.ordered().origin()),
+                type.terms().isDisputable()
+                        ? OrderTerms.warranty(command.price(), command.warrantyPercent(), type.terms())
+                        : 0,
+                command.lossMax().orElse(Long.MAX_VALUE));
+        OfferKey key = new OfferKey(command.type(), call.client());
+        StoredOffer stored = new StoredOffer(offer, type.name(), type.schema(), type.terms());
+        if (offers.contains(key)) {
+            offers.replace(key, stored);
+        } else {
+            offers.open(key, stored, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
+        }
+        use(offer, call);
+    }
+
+    private void withdraw(WithdrawOffer command, Invocation call) {
+        call.require(
+                offers.remove(new OfferKey(command.type(), call.client())).isPresent(),
+                types.contains(command.type()) ? MarketStatus.NOT_OFFERED : MarketStatus.TYPE_UNKNOWN);
+    }
+
+    private OfferPage list(ListOffers query) {
+        TypeId type = query.type();
+        MapRange<OfferKey, StoredOffer> range = query.afterProvider()
+                .map(provider -> offers.all().after(new OfferKey(type, provider)))
+                .orElse(offers.all());
+        List<ServiceOffer> found =
+                offersIn(range, type).limit(MarketLimits.LISTED_OFFERS + 1).toList();
+        int listed = Math.min(found.size(), MarketLimits.LISTED_OFFERS);
+        return new OfferPage(found.subList(0, listed), /* hasMore= */ found.size() > listed);
+    }
+
+    /** Refuses unless the type is defined with this schema. */
+    RequestType requireType(TypeId id, Optional<Digest> schema) {
+        RequestType type = types.require(id, MarketStatus.TYPE_UNKNOWN);
+        RefusedException.unless(
+                type.schema().equals(schema),
+                MarketStatus.SCHEMA_MISMATCH,
+                MarketReason.TYPE_RECORDS_DIFFER.with(type.name()));
+        return type;
+    }
+
+    /** Counts a lost warranty against the limit of an offer. */
+    void lose(TypeId type, ClientId provider, long amount) {
+        OfferKey key = new OfferKey(type, provider);
+        offers.get(key)
+                .ifPresent(old -> offers.replace(
+                        key, new StoredOffer(old.offer.afterLoss(amount), old.typeName, old.schema, old.terms)));
+    }
+
+    /** Marks an offer and its type as used. */
+    void use(ServiceOffer offer, Invocation call) {
+        offers.use(new OfferKey(offer.type(), offer.provider()), call);
+        types.use(offer.type(), call);
+    }
+
+    Optional<RequestType> type(TypeId type) {
+        return types.get(type);
+    }
+
+    Optional<ServiceOffer> offer(TypeId type, ClientId provider) {
+        return offers.get(new OfferKey(type, provider))
+                .filter(stored -> types.get(type).filter(stored::isOf).isPresent())
+                .map(StoredOffer::offer);
+    }
+
+    /** The valid offers of a type, by provider. Refuses if the type is unknown. */
+    Stream<ServiceOffer> offersOf(TypeId type) {
+        return offersIn(offers.all(), type);
+    }
+
+    private Stream<ServiceOffer> offersIn(MapRange<OfferKey, StoredOffer> range, TypeId id) {
+        RequestType type = types.require(id, MarketStatus.TYPE_UNKNOWN);
+        return range.withPrefix(id).values().filter(stored -> stored.isOf(type)).map(StoredOffer::offer);
+    }
+
+    /**
+     * Hashes an envelope once for all its operations. Hashing it for each would take quadratic time. This cache is not
+     * replicated, because its answer follows from the bytes alone.
+     */
+    static final class EnvelopeDigests {
+        private ByteString envelope = ByteString.EMPTY;
+        private Digest digest = Digest.of(ByteString.EMPTY);
+
+        Digest digest(Origin origin) {
+            if (!envelope.equals(origin.envelope())) { // The operations of one envelope share the object.
+                digest = Digest.of(origin.envelope());
+            }
+            envelope = origin.envelope(); // A later batch has an equal copy, which must be compared only once.
+            return digest;
+        }
+    }
+}

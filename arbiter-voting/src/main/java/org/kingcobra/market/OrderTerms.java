@@ -1,0 +1,45 @@
+package org.kingcobra.market;
+
+import com.google.common.math.LongMath;
+import java.math.RoundingMode;
+import java.util.Optional;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * The conditions that a buyer attaches to an order. The market refuses the order unless all of them can be met.
+ *
+ * @param schema the schema that the body follows; it must equal that of the type
+ * @param typeTerms the terms that the buyer expects of the type; if empty, those with which the type is defined
+ * @param warrantyPercent the least warranty, in percent of the price, up to 1,000. If empty, it is
+ *     {@value #DEFAULT_WARRANTY_PERCENT} for a type with a dispute window. Other types have no warranty
+ */
+public record OrderTerms(Optional<Digest> schema, Optional<TypeTerms> typeTerms, Optional<Integer> warrantyPercent) {
+    /** Offers give a warranty of twice the price, and orders ask for it, unless they name another. */
+    public static final int DEFAULT_WARRANTY_PERCENT = 200;
+
+    /** The terms of an order that names none. */
+    public static final OrderTerms DEFAULT = new OrderTerms(Optional.empty(), Optional.empty(), Optional.empty());
+
+    public OrderTerms {
+        warrantyPercent.ifPresent(MarketArguments::warranty);
+    }
+
+    /** Expects these terms of a type without a schema, and the default warranty. */
+    public static OrderTerms of(TypeTerms seen) {
+        return new OrderTerms(Optional.empty(), Optional.of(seen), Optional.empty());
+    }
+
+    /** The same terms with another least warranty. */
+    public OrderTerms withWarrantyPercent(int percent) {
+        return new OrderTerms(schema, typeTerms, Optional.of(percent));
+    }
+
+    boolean allowsWarranty(ServiceOffer offer, TypeTerms type) {
+        return offer.warranty() >= warranty(offer.price(), warrantyPercent, type);
+    }
+
+    static long warranty(long price, Optional<Integer> percent, TypeTerms type) {
+        return LongMath.divide(
+                price * percent.orElse(type.isDisputable() ? DEFAULT_WARRANTY_PERCENT : 0), 100, RoundingMode.CEILING);
+    }
+}

@@ -1,0 +1,40 @@
+package org.kingcobra.market;
+
+import static org.kingcobra.bft.model.Invariants.check;
+
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
+
+/** Enforces a per-client limit on the number of stored entries of one kind. */
+final class Quotas {
+    private final ServiceMap<ClientId, Integer> counts;
+    private final int limit;
+
+    Quotas(Definition service, String name, int limit) {
+        this.counts = service.map(name, ClientId.class, Integer.class);
+        this.limit = limit;
+    }
+
+    int usedBy(ClientId client) {
+        return counts.getOrDefault(client, 0);
+    }
+
+    /** Counts one more, or refuses for this reason. */
+    void take(ClientId client, MarketStatus exhausted) {
+        int used = usedBy(client);
+        RefusedException.unless(used < limit, exhausted);
+        counts.put(client, used + 1);
+    }
+
+    void giveBack(ClientId client) {
+        int left = usedBy(client) - 1;
+        check(left >= 0, "%s gives back more than it took", client);
+        if (left == 0) {
+            counts.remove(client);
+        } else {
+            counts.put(client, left);
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package org.kingcobra.market;
+
+import static org.kingcobra.bft.model.Invariants.check;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.market.ServiceRequest.Settlement;
+
+/**
+ * Stores the open requests, and the finished requests that the market still retains.
+ *
+ * <p>Each request is charged only to the storage quota of its buyer's account. A full quota can therefore block a new
+ * order but never a seller's reply, and no request evicts another.
+ */
+final class RequestStore {
+    private static final ByteString ROOM_FOR_GOODS = ByteString.copyFrom(new byte[MarketLimits.BODY_BYTES]);
+
+    /** @param timer the deadline of an open request, or the end of a closed one's retention */
+    private record StoredRequest(ServiceRequest request, TimerId timer) {}
+
+    private record OpenByProvider(ClientId provider, TypeId type, long number, RequestId request) {
+        static OpenByProvider of(ServiceRequest open) {
+            return new OpenByProvider(
+                    open.provider(), open.terms().type(), open.terms().number(), open.id());
+        }
+    }
+
+    private record RetentionEnd(RequestId request) {}
+
+    private final ServiceMap<RequestId, StoredRequest> requests;
+    private final WorkMeter work;
+
+    /** An order pays for its goods in advance, so that replies cannot take an account beyond its quota. */
+    private final ServiceMap<RequestId, ByteString> reserved;
+
+    private final ServiceMap<OpenByProvider, Done> openByProvider;
+
+    private final Quotas openOfBuyers;
+    private final Quotas openOfProviders;
+
+    /**
+     * The highest forgotten message id among the buyers' nodes that hash to one number. No id up to it is new any more,
+     * so an id takes effect at most once, with bounded state. A node that finds its unused ids below the floor begins a
+     * new boot ({@link MessageIds}).
+     */
+    private final ServiceMap<Integer, MessageId> floors;
+
+    RequestStore(Definition service) {
+        requests = service.map("requests", RequestId.class, StoredRequest.class);
+        work = service.space().work();
+        reserved = service.map("room-for-goods", RequestId.class, ByteString.class);
+        openByProvider = service.map("open-by-provider", OpenByProvider.class, Done.class);
+
+        openOfBuyers = new Quotas(service, "open-of-buyers", MarketLimits.OPEN_REQUESTS_PER_BUYER);
+        openOfProviders = new Quotas(service, "open-of-providers", Integer.MAX_VALUE);
+        floors = service.map("floors", Integer.class, MessageId.class);
+        service.timer(RetentionEnd.class, (end, call) -> forget(end.request()));
+    }
+
+    Optional<ServiceRequest> get(RequestId id) {
+        return requests.get(id).map(StoredRequest::request);
+    }
+
+    ServiceRequest require(RequestId id) {
+        return requests.require(id, MarketStatus.REQUEST_UNKNOWN).request();
+    }
+
+    int countOpenAt(ClientId provider) {
+        return openOfProviders.usedBy(provider);
+    }
+
+    List<RequestId> openAt(ClientId provider, TypeId type) {
+        return openByProvider
+                .withPrefix(provider, type)
+                .keys()
+                .limit(MarketLimits.LISTED_REQUESTS)
+                .map(OpenByProvider::request)
+                .toList();
+    }
+
+    /** Takes a later step of a trade. The buyer's account gets its bytes, and no quota refuses them. */
+    <T> T onAccountOf(ClientId buyer, Supplier<T> step) {
+        WorkMeter.Payer sender = work.payer().orElseThrow();
+        work.chargeTo(buyer, /* hasQuota= */ false);
+        try {
+            return step.get();
+        } finally {
+            work.chargeTo(sender.client(), sender.hasQuota());
+        }
+    }
+
+    /** Adds an open request, or refuses if its buyer has reached a limit. */
+    void open(ServiceRequest request, TimerId deadline) {
+        openOfProviders.take(request.provider(), MarketStatus.QUOTA_EXHAUSTED);
+        openOfBuyers.take(request.buyer(), MarketStatus.QUOTA_EXHAUSTED);
+        requests.put(request.id(), new StoredRequest(request, deadline));
+        reserved.put(request.id(), ROOM_FOR_GOODS);
+        openByProvider.put(OpenByProvider.of(request), Done.DONE);
+    }
+
+    /** Gives an open request to another provider. */
+    void replace(ServiceRequest next, TimerId deadline, Invocation call) {
+        unlist(next.id(), call);
+        open(next, deadline);
+    }
+
+    private ServiceRequest unlist(RequestId id, Invocation call) {
+        StoredRequest stored = requests.get(id).orElseThrow();
+        ServiceRequest open = stored.request();
+        check(open.isOpen(), "%s ends twice, it is %s", id, open.state());
+        call.cancel(stored.timer());
+        reserved.remove(id);
+        openByProvider.remove(OpenByProvider.of(open));
+        openOfBuyers.giveBack(open.buyer());
+        openOfProviders.giveBack(open.provider());
+        return open;
+    }
+
+    ServiceRequest close(RequestId id, Settlement end, Invocation call) {
+        ServiceRequest closed = unlist(id, call).ended(end);
+        TimerId retention = call.afterMicros(MarketLimits.CLOSED_REQUEST_MICROS, new RetentionEnd(id));
+        requests.put(id, new StoredRequest(closed, retention));
+        return closed;
+    }
+
+    private void forget(RequestId id) {
+        StoredRequest stored = requests.remove(id).orElseThrow();
+        check(!stored.request().isOpen(), "%s is forgotten while it is open", id);
+
+        if (!id.message().isAssigned() && !isBelowFloor(id)) {
+            floors.put(floorNumber(id), id.message());
+        }
+    }
+
+    /** Whether a request of this id may have been forgotten. */
+    boolean isBelowFloor(RequestId id) {
+        return floors.get(floorNumber(id))
+                .filter(floor -> id.message().compareTo(floor) <= 0)
+                .isPresent();
+    }
+
+    private static int floorNumber(RequestId id) {
+        Digest node =
+                Digest.hasher().add(id.buyer().key()).add(id.message().node()).digest();
+        return Math.floorMod(node.bytes().asReadOnlyByteBuffer().getLong(), MarketLimits.FLOORS);
+    }
+}

@@ -1,0 +1,125 @@
+package org.kingcobra.market.typed;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.court.Panel;
+import org.kingcobra.court.client.Judge;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.TypeId;
+import org.kingcobra.market.TypeTerms;
+
+/**
+ * A request type whose orders and goods are records, or other types that {@link RecordCodec} takes. Buyers and sellers
+ * share it as a constant. An encoded order or delivery has at most {@link MarketLimits#BODY_BYTES} bytes.
+ *
+ * @param <O> the order
+ * @param <G> the goods
+ */
+public final class RequestSchema<O, G> {
+    private final DefineType definition;
+    private final RecordCodec<O> orders;
+    private final RecordCodec<G> goods;
+
+    private RequestSchema(TypeId type, String name, TypeTerms terms, RecordCodec<O> orders, RecordCodec<G> goods) {
+        this.orders = orders;
+        this.goods = goods;
+        Digest digest = Digest.of(orders.fingerprint(RecordCodec.NEWEST)
+                .bytes()
+                .concat(goods.fingerprint(RecordCodec.NEWEST).bytes()));
+        definition = new DefineType(type, name, Optional.of(digest), terms);
+    }
+
+    /**
+     * Describes a type. {@link TypedMarket#define} registers it.
+     *
+     * @throws IllegalArgumentException if the number or name is invalid, or a class cannot be encoded
+     */
+    public static <O, G> RequestSchema<O, G> of(int typeNumber, String name, Class<O> order, Class<G> goods) {
+        return new RequestSchema<>(
+                new TypeId(typeNumber), name, TypeTerms.NONE, RecordCodec.of(order), RecordCodec.of(goods));
+    }
+
+    /** The same type, whose price stays in escrow for at most 7 days after a reply, so that the buyer can dispute it. */
+    public RequestSchema<O, G> withDisputeWindow(Duration window) {
+        return with(definition.terms().withDisputeWindowMicros(TimeUnit.MICROSECONDS.convert(window)));
+    }
+
+    /** The same type on other terms. */
+    public RequestSchema<O, G> with(TypeTerms terms) {
+        return new RequestSchema<>(type(), name(), terms, orders, goods);
+    }
+
+    /**
+     * A judge for the disputes of this type, which abstains from all others. It rejects each claim whose order does not
+     * follow the schema. Of the others, it upholds denial, and poor goods unless they follow the schema and pass the check.
+     */
+    public Judge judge(BiPredicate<? super O, ? super G> isGood) {
+        return matter -> {
+            if (!matter.type().equals(Optional.of(type())) || !matter.subject().equals(name())) {
+                return Panel.Vote.ABSTAIN;
+            }
+            boolean isUpheld = decode(orders, matter.request())
+                    .filter(order -> matter.reply()
+                            .flatMap(reply -> decode(goods, reply))
+                            .filter(delivered -> isGood.test(order, delivered))
+                            .isEmpty())
+                    .isPresent();
+            return isUpheld ? Panel.Vote.UPHOLD : Panel.Vote.REJECT;
+        };
+    }
+
+    private static <T> Optional<T> decode(RecordCodec<T> codec, ByteString bytes) {
+        try {
+            return Optional.of(codec.decodeCanonical(bytes, RecordCodec.NEWEST));
+        } catch (MalformedStateException e) {
+            return Optional.empty();
+        }
+    }
+
+    public TypeId type() {
+        return definition.type();
+    }
+
+    public String name() {
+        return definition.name();
+    }
+
+    /** The SHA-256 of both {@link RecordCodec#fingerprint fingerprints}, which the market records. */
+    public Digest digest() {
+        return definition.schema().orElseThrow();
+    }
+
+    DefineType definition() {
+        return definition;
+    }
+
+    RecordCodec<O> orders() {
+        return orders;
+    }
+
+    RecordCodec<G> goods() {
+        return goods;
+    }
+
+    /** @throws IllegalArgumentException if the value cannot be encoded, or is too large */
+    <T> ByteString encode(RecordCodec<T> codec, T value) {
+        ByteString bytes = codec.encode(value);
+        checkArgument(
+                bytes.size() <= MarketLimits.BODY_BYTES,
+                "expected a %s of at most %s bytes for %s, got %s",
+                codec.name(),
+                MarketLimits.BODY_BYTES,
+                name(),
+                bytes.size());
+        return bytes;
+    }
+}

@@ -1,0 +1,158 @@
+package org.kingcobra.market.typed;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.ByteString;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.market.MarketClient;
+import org.kingcobra.market.MarketCommands.DeclineRequest;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.ListOpenRequests;
+import org.kingcobra.market.MarketCommands.LookUpRequest;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.MarketEvents;
+import org.kingcobra.market.MarketLimits;
+import org.kingcobra.market.RequestId;
+import org.kingcobra.market.ServiceRequest;
+import org.kingcobra.market.ServiceRequest.RequestState;
+import org.kingcobra.market.internal.Poller;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the orders of one type with a handler. */
+final class Seller {
+    private static final Logger LOG = LoggerFactory.getLogger(Seller.class);
+
+    /** Makes the goods for an order. */
+    interface Handler {
+        ByteString goods(ByteString order) throws MalformedStateException;
+    }
+
+    private final MarketClient market;
+    private final DefineType type;
+    private final Handler handler;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    /** Both an event and a poll may bring a request. This set holds the latest ones, more than one poll brings. */
+    private final Set<RequestId> handled = Collections.newSetFromMap(CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(2L * MarketLimits.LISTED_REQUESTS)
+            .<RequestId, Boolean>build()
+            .asMap());
+
+    Seller(MarketClient market, DefineType type, Handler handler) {
+        this.market = market;
+        this.type = type;
+        this.handler = handler;
+    }
+
+    Client.Subscription start(Poller poller) {
+        Client.Subscription orders = market.onRequests(type.type(), this::handle);
+        Client.Subscription removals = market.onRemovals(removal -> {
+            if (removal.kind() == MarketEvents.Removal.Kind.OFFER
+                    && removal.name().equals(Integer.toString(type.type().number()))) {
+                LOG.warn("A full market has displaced the offer of {}: serve it again", type.name());
+            }
+        });
+        poller.now(stopped, this::handleOpenRequests);
+        return () -> {
+            orders.close();
+            removals.close();
+            if (stopped.complete(null)) {
+                send(
+                        "withdraw the offer of " + type.name(),
+                        () -> market.client().submit(new WithdrawOffer(type.type())),
+                        () -> {});
+            }
+        };
+    }
+
+    private CompletableFuture<?> handleOpenRequests() {
+        return market.client()
+                .submit(new ListOpenRequests(type.type(), market.id()))
+                .thenCompose(open -> CompletableFuture.allOf(open.orThrow().stream()
+                        .filter(id -> !handled.contains(id))
+                        .map(id -> market.client()
+                                .submit(new LookUpRequest(id))
+                                .thenAccept(found -> found.value().ifPresent(this::handle)))
+                        .toArray(CompletableFuture[]::new)));
+    }
+
+    private synchronized void handle(ServiceRequest request) {
+        boolean isDue =
+                request.state() == RequestState.OPEN && request.provider().equals(market.id());
+        if (isDue && !stopped.isDone() && handled.add(request.id())) {
+            send("answer " + request.id(), answerTo(request), () -> handled.remove(request.id()));
+        }
+    }
+
+    @SuppressWarnings("IllegalCatch") // The handler is the user's code, and may throw anything.
+    private Supplier<CompletableFuture<? extends Answer<?>>> answerTo(ServiceRequest request) {
+        if (request.terms().warranty() > 0 && !request.terms().typeTerms().equals(type.terms())) {
+            return () -> market.client()
+                    .submit(new DeclineRequest(request.id(), "the type has other terms than the seller expects"));
+        }
+        String reason;
+        try {
+            ByteString goods = handler.goods(request.body());
+            checkArgument(
+                    goods.size() <= MarketLimits.BODY_BYTES,
+                    "expected goods of at most %s bytes",
+                    MarketLimits.BODY_BYTES);
+            return () -> market.client()
+                    .submit(new ReplyToRequest(request.id(), request.terms().price(), goods))
+                    .thenCompose(answer -> declineIfRefused(request, answer));
+        } catch (MalformedStateException e) {
+            reason = "the order does not follow the schema";
+        } catch (RefusedException e) {
+            reason = shortened(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            LOG.error("The handler of {} has failed, so {} is declined", type.name(), request.id(), e);
+            reason = "the seller's handler has failed";
+        }
+        String declined = reason;
+        return () -> market.client().submit(new DeclineRequest(request.id(), declined));
+    }
+
+    /** A seller that cannot lock the warranty must not keep the buyer waiting. */
+    private CompletableFuture<Answer<ServiceRequest>> declineIfRefused(
+            ServiceRequest request, Answer<ServiceRequest> reply) {
+        if (reply.isDone()) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        return market.client()
+                .submit(new DeclineRequest(
+                        request.id(),
+                        "the seller cannot deliver: " + reply.status().name()))
+                .thenApply(declined -> reply);
+    }
+
+    /** Encoding replaces half of a surrogate pair, which the cut may leave. */
+    private static String shortened(String reason) {
+        String start = reason.substring(0, Math.min(reason.length(), MarketLimits.DECLINE_REASON_CHARACTERS));
+        return ByteString.copyFromUtf8(start).toStringUtf8();
+    }
+
+    private static void send(
+            String task, Supplier<CompletableFuture<? extends Answer<?>>> command, Runnable onFailure) {
+        var unused = CompletableFuture.completedFuture(command)
+                .thenCompose(sender -> sender.get().thenApply(answer -> (Answer<?>) answer))
+                .whenComplete((answer, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("The seller could not {}: {}", task, String.valueOf(failure.getCause()));
+                        onFailure.run();
+                    } else if (!answer.isDone()) {
+                        LOG.warn("The seller could not {}: {} {}", task, answer.status(), answer.explanation());
+                    }
+                });
+    }
+}

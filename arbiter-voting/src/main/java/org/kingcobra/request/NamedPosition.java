@@ -1,4 +1,0 @@
-package org.kingcobra.request;
-
-/** The key of a message in a topic, or of an item in a queue. */
-record NamedPosition(String name, long number) {}

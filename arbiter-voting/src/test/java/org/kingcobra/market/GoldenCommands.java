@@ -1,0 +1,173 @@
+package org.kingcobra.market;
+
+import static org.kingcobra.bft.model.Invariants.check;
+import static org.kingcobra.market.MarketBench.bytes;
+
+import com.google.protobuf.ByteString;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Client.TopicEvent;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.market.MarketCommands.Acknowledge;
+import org.kingcobra.market.MarketCommands.ClaimItem;
+import org.kingcobra.market.MarketCommands.CreateQueue;
+import org.kingcobra.market.MarketCommands.CreateTopic;
+import org.kingcobra.market.MarketCommands.DecideSuggestion;
+import org.kingcobra.market.MarketCommands.DeclineRequest;
+import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.DeleteQueue;
+import org.kingcobra.market.MarketCommands.DeleteTopic;
+import org.kingcobra.market.MarketCommands.DeleteType;
+import org.kingcobra.market.MarketCommands.Enqueue;
+import org.kingcobra.market.MarketCommands.FetchMessages;
+import org.kingcobra.market.MarketCommands.ListOpenRequests;
+import org.kingcobra.market.MarketCommands.ListSuggestions;
+import org.kingcobra.market.MarketCommands.LookUpRequest;
+import org.kingcobra.market.MarketCommands.LookUpType;
+import org.kingcobra.market.MarketCommands.MakeSuggestion;
+import org.kingcobra.market.MarketCommands.PublishMessage;
+import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.market.MarketCommands.Subscribe;
+import org.kingcobra.market.MarketCommands.Unsubscribe;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
+
+/** One example of every command as the client writes it. */
+final class GoldenCommands {
+    private static final ClientId SELLER = key(0x5e);
+    private static final ClientId BUYER = key(0xb1);
+    private static final TypeId TYPE = new TypeId(7);
+    private static final MessageId MESSAGE = new MessageId(0xcafe0001, 0x18f3c2a1b4dL, 9);
+    private static final RequestId REQUEST = new RequestId(BUYER, MESSAGE);
+
+    private GoldenCommands() {}
+
+    static Map<String, ByteString> all() {
+        Map<String, ByteString> commands = new LinkedHashMap<>();
+        put(commands, "define-type", client -> client.submit(new DefineType(TYPE, "haircut", Optional.empty())));
+        put(commands, "delete-type", client -> client.submit(new DeleteType(TYPE)));
+        put(
+                commands,
+                "offer",
+                client -> client.submit(new RegisterOffer(TYPE, "sallys-salon", 30, 3_600_000_000L, Optional.empty())));
+        put(commands, "withdraw-offer", client -> client.submit(new WithdrawOffer(TYPE)));
+        put(commands, "offers", client -> new MarketClient(client).offers(TYPE));
+        put(commands, "request", client -> new MarketClient(client).request(order(Optional.of(SELLER))));
+        put(commands, "request-anybody", client -> new MarketClient(client).request(order(Optional.empty())));
+        put(commands, "reply", client -> client.submit(new ReplyToRequest(REQUEST, 30, bytes("cut"))));
+        put(commands, "decline", client -> client.submit(new DeclineRequest(REQUEST, "closed")));
+        put(commands, "open-requests", client -> client.submit(new ListOpenRequests(TYPE, client.id())));
+        commands.put("look-up-type", NamedRequest.payloadOf(new LookUpType(TYPE)));
+        put(commands, "look-up", client -> client.submit(new LookUpRequest(REQUEST)));
+
+        put(commands, "suggest", client -> client.submit(new MakeSuggestion("longer leases")));
+        put(commands, "accept-suggestion", client -> client.submit(new DecideSuggestion(3, true, "good")));
+        put(commands, "decline-suggestion", client -> client.submit(new DecideSuggestion(3, false, "bad")));
+        put(commands, "suggestions", client -> client.submit(new ListSuggestions(3)));
+        put(commands, "create-topic", client -> client.submit(new CreateTopic("news")));
+        put(commands, "delete-topic", client -> client.submit(new DeleteTopic("news")));
+        put(commands, "publish", client -> client.submit(new PublishMessage("news", bytes("rain"))));
+        put(commands, "subscribe", client -> client.submit(new Subscribe("news")));
+        put(commands, "unsubscribe", client -> client.submit(new Unsubscribe("news")));
+        put(commands, "fetch", client -> client.submit(new FetchMessages("news", 5, 10)));
+        put(commands, "create-queue", client -> client.submit(new CreateQueue("work", 100)));
+        put(commands, "delete-queue", client -> client.submit(new DeleteQueue("work")));
+        put(commands, "enqueue", client -> client.submit(new Enqueue("work", bytes("dig"))));
+        put(commands, "claim", client -> client.submit(new ClaimItem("work", 1_000_000)));
+        put(commands, "acknowledge", client -> client.submit(new Acknowledge("work", 4)));
+        RequestId traded = new RequestId(MarketBench.BELLA.id(), MessageId.assigned(1));
+        commands.put("pay-fee", NamedRequest.payloadOf(new Payments.PayFee(traded)));
+        commands.put("settle-trade", NamedRequest.payloadOf(new Payments.SettleTrade(traded, /* toSeller= */ true)));
+        commands.put(
+                "buy-on-terms",
+                NamedRequest.payloadOf(new MarketCommands.Buy(TYPE, 30, "short")
+                        .on(OrderTerms.of(TypeTerms.NONE).withWarrantyPercent(50))));
+        commands.put("buy", NamedRequest.payloadOf(new MarketCommands.Buy(TYPE, 30, "short, please")));
+        commands.put("deliver", NamedRequest.payloadOf(new MarketCommands.Deliver(REQUEST, "cut")));
+        commands.put("look-up-trade", NamedRequest.payloadOf(new MarketCommands.LookUpTrade(REQUEST)));
+        commands.put("types", NamedRequest.payloadOf(new MarketCommands.ListTypes(Optional.of(TYPE))));
+        return commands;
+    }
+
+    private static PurchaseOrder order(Optional<ClientId> provider) {
+        List<CoinId> coins = List.of(new CoinId(1), new CoinId(300));
+        return new PurchaseOrder(
+                MESSAGE, TYPE, provider, 30, coins, 7_200_000_000L, bytes("short, please"), Optional.empty());
+    }
+
+    private static ClientId key(int first) {
+        byte[] key = new byte[ClientId.BYTES];
+        key[0] = (byte) first;
+        return new ClientId(ByteString.copyFrom(key));
+    }
+
+    private static void put(
+            Map<String, ByteString> commands, String name, Function<Client, CompletableFuture<?>> call) {
+        AtomicReference<ByteString> written = new AtomicReference<>(ByteString.EMPTY);
+        CompletableFuture<?> unanswered = call.apply(new Recorder(written));
+        check(!unanswered.isDone(), "%s was answered", name);
+        commands.put(name, written.get());
+    }
+
+    /** Records the last submitted payload, and never answers. */
+    private record Recorder(AtomicReference<ByteString> written) implements Client {
+        @Override
+        public ClientId id() {
+            return BUYER;
+        }
+
+        @Override
+        public Digest groupId() {
+            return Digest.ZERO;
+        }
+
+        @Override
+        public CompletableFuture<Reply> submit(int service, ByteString payload) {
+            written.set(payload);
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public Reply execute(int service, ByteString payload) {
+            throw new UnsupportedOperationException("nothing answers here");
+        }
+
+        @Override
+        public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+            return submit(service, query);
+        }
+
+        @Override
+        public CompletableFuture<Reply> retry(OperationId operation) {
+            throw new UnsupportedOperationException("nothing answers here");
+        }
+
+        @Override
+        public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
+            throw new UnsupportedOperationException("nothing is published here");
+        }
+
+        @Override
+        public List<ReplicaFault> faults() {
+            return List.of();
+        }
+
+        @Override
+        public void close() {
+            // There is nothing to close.
+        }
+    }
+}

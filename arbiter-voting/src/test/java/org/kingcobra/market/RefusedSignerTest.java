@@ -1,0 +1,41 @@
+package org.kingcobra.market;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.market.MarketBench.BELLA;
+import static org.kingcobra.market.MarketBench.SALLY;
+import static org.kingcobra.market.MarketBench.SIMON;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.Goods;
+import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.MacTransaction;
+
+class RefusedSignerTest {
+    private final MarketBench bench = MarketBench.empty();
+
+    private MacClient wallet(Identity sender) {
+        return new MacClient(bench.harness.client(sender));
+    }
+
+    @Test
+    void aRefusedPartyCannotTradeThroughAnotherSender() {
+        long deadline = MarketBench.START + MarketBench.HOUR;
+        MacTransaction buying = wallet(BELLA)
+                .transaction()
+                .pay(wallet(BELLA).coins().join().orThrow().get(0), SALLY.id());
+        MacTransaction selling =
+                wallet(SALLY).transaction().issue(new Goods(SALLY.id(), "haircut", 1, deadline), BELLA.id());
+        JointTransaction terms = buying.propose("", deadline).and(selling.propose("", deadline));
+        JointTransaction sale = buying.sign(selling.sign(terms, SALLY), BELLA);
+        for (Identity party : List.of(BELLA, SALLY, SIMON)) {
+            bench.suspend(party);
+            bench.refused(MarketStatus.SERVICE_REFUSED, () -> wallet(SIMON).commit(sale));
+            bench.readmit(party);
+        }
+        MarketBench.done(wallet(SIMON).commit(sale));
+        assertEquals(MarketBench.COIN_VALUE, bench.balance(SALLY));
+    }
+}
