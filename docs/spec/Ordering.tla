@@ -153,7 +153,7 @@ Strongest(locks) ==
     THEN CHOOSE l \in locks \ {NoLock} : \A m \in locks \ {NoLock} : l.regency <= m.regency
     ELSE CHOOSE l \in locks : \A m \in locks : m.regency <= l.regency
 
-(* ReproposalChoice: from what Q senders have shown.                             *)
+(* ReproposalChoice: from what Q senders have shown.                       *)
 Chosen(e, locks) ==
     LET certified == {s \in Sequences : s > e /\ locks[s] # NoLock}
         last == IF certified = {} THEN e ELSE Max(certified)

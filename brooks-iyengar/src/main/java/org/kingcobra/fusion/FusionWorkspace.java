@@ -5,7 +5,7 @@ import org.kingcobra.bft.model.Rational;
 import org.kingcobra.fusion.FusionResult.Outcome;
 
 /**
- * A reusable workspace for running Brooks-Iyengar fusion at high rates without allocating memory. It reads the
+ * Reusable arrays for running Brooks-Iyengar fusion at high rates without allocating memory. It reads the
  * intervals' endpoints from arrays, and takes O(N + tau log tau) time for N sensors with up to tau faults. This class
  * is not thread-safe.
  *

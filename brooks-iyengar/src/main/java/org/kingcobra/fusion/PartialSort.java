@@ -3,7 +3,7 @@ package org.kingcobra.fusion;
 import java.util.Arrays;
 
 /**
- * A partial sort that finds the smallest values of an array in ascending order, in place and without allocation. Faulty
+ * Finds the smallest values of an array in ascending order, in place and without allocation. Faulty
  * sensors can supply adversarial input, so the running time is bounded in the worst case too.
  */
 final class PartialSort {

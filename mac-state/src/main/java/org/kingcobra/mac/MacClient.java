@@ -254,7 +254,7 @@ public final class MacClient {
      * @throws IllegalStateException if a handle is used up, or another payment uses a coin
      */
     public CompletableFuture<Answer<EscrowId>> hold(List<MacCoin> coins, ClientId payee, long deadlineMicros) {
-        checkArgument(!payee.equals(id()), "the payee is the payer: call reserve to reserve coins for a slip");
+        checkArgument(!payee.equals(id()), "the payee is the payer: call reserve to hold coins for a slip");
         List<Spend> spends = coins.stream().map(coin -> coin.take(payee)).toList();
         return submit(spends, new OpenEscrow(spends, deadlineMicros));
     }

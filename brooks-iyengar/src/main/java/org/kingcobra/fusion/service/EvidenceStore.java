@@ -12,7 +12,7 @@ import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
 /**
  * Stores the {@link SensorRecord} of each sensor of each channel, and the newest evidence of each kind against it. A
- * piece of evidence takes about 300 bytes, so the number of sensors bounds the book.
+ * piece of evidence takes about 300 bytes, so the number of sensors bounds the store.
  */
 final class EvidenceStore {
     private final ServiceMap<SensorKey, SensorRecord> records;

@@ -97,7 +97,7 @@ class SignedReasonsTest {
             service/Definition.java      | "terms of "
             service/TypedService.java    | "governed ", "temporary "
             exchange/ClearingHouse.java  | " order "
-            market/Payments.java        | "order "
+            market/Payments.java         | "order "
             court/Fees.java              | "fee for case "
             court/Warranties.java        | "lost warranty"
             court/Members.java           | "arbiter "

@@ -104,14 +104,17 @@ final class SensorInvariants implements Check {
         }
         long heard = event.executor().service(ChannelOwnerService.class).heard();
         if (heard != depotRounds) {
-            add(FUSION_IS_SOUND, event, "the depot has heard " + heard + " rounds, but its channel had " + depotRounds);
+            add(
+                    FUSION_IS_SOUND,
+                    event,
+                    "the owning service has heard " + heard + " rounds, but its channel had " + depotRounds);
         }
         if (heard > 0
                 && event.executor()
                         .service(FusionService.class)
                         .config(ChannelOwnerService.CHANNEL)
                         .isEmpty()) {
-            add(FUSION_IS_SOUND, event, "a client has deleted the depot's channel");
+            add(FUSION_IS_SOUND, event, "a client has deleted the service's channel");
         }
     }
 

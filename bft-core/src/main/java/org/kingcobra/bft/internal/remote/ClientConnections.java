@@ -203,7 +203,7 @@ final class ClientConnections {
         return new ClientInstance(connection.key(), connection.hello().getSession());
     }
 
-    /** A monitor has no session: it only probes. */
+    /** A monitor is no client: it only probes. */
     void open(Connection connection) {
         if (connection.hello().getLane() != Lane.CLIENT_LANE) {
             return;
@@ -261,7 +261,7 @@ final class ClientConnections {
         }
     }
 
-    /** A monitor has no session, so its frames are dropped. */
+    /** A monitor is no client, so its frames are dropped. */
     void receive(Connection connection, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         ConnectedClient connected = connectedClients.get(instanceOf(connection));
         if (connected == null || !connected.connections.contains(connection)) {

@@ -22,7 +22,7 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * Runs the consensus that bootstraps a new group, at one replica.
+ * One replica's part in starting a new group.
  *
  * <p>The replicas must agree on a unique id for their history, so that signatures from an earlier deployment with the
  * same keys cannot be replayed. They run a single instance of the ordering protocol, which decides on the

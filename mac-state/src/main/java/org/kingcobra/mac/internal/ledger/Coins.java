@@ -8,7 +8,7 @@ import org.kingcobra.bft.state.LongColumn;
 
 /**
  * Every coin ever issued, by serial number from 1: its holder, its denomination, its condition and its newest hop. The heap has the
- * {@link CoinLocator} in use. Reading any other coin reads the {@link Tombstones}, and costs work.
+ * {@link CoinLocator rolls} in use. Reading any other coin reads the {@link Tombstones}, and costs work.
  */
 public final class Coins {
     /** The highest serial number. The hops of that many coins would take more than 50 terabytes. */

@@ -7,7 +7,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.Identity;
 
-/** The replicas of a consortium as a venue. A recovery replaces the group. */
+/** The replicas of a consortium. A recovery replaces the group. */
 record ReplicatedGroupUnderTest(Supplier<GroupDriver> group, PartyTraffic business) implements GroupUnderTest {
     @Override
     public BatchExecutor state() {
