@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 98480f0efeb76c34d78e5c1abac3e44507e0db638c87e5cc36cdeedfdc6a93be
+group: 8f9b09e9eb9467c7236dfe418435303f540cbbdd624ca997f14ac30d8a5bed4a
 replicas:
-  0: localhost:23001
+  0: localhost:11001
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 2ee2bb231d9678c84a962051a514ab307a43aae3ce2306d36880d104de203e9d
-  authority: 4ce0351fe556f705b0998d02af5fd447d8a483232515d72b4ff10f2d244c174d
+  nonce: e677286d077118d86d579c5ff19b65977a43aae3ce2306d36880d104de203e9d
+  authority: 17b832c0a78ee11e2eb94ee34ccd2c6eb5a760a2a1e2e4fe74b2e233ce13a742
   keys:
-    0: 57d6aff68d5cdc886b90d735b9e7f2d9861f275958242cc81402d44c033fb434
+    0: a8c6fcab4b54f96f35e33d49a064675271051fe11cc1513250b401eae1198026
   parties: acme
   operators: acme
 rules:
