@@ -213,6 +213,14 @@ class EmbeddedBackupsTest {
         assertEquals(
                 new StoredGroup(cut).sequence(),
                 both.contents().snapshot().orElseThrow().sequence());
+
+        // The heads in a backup of a running group may all be older than the checkpoint.
+        Path bare = folder.resolve("bare");
+        var batches =
+                new BackupFile.Contents(Optional.empty(), longer.contents().decisions(), List.of());
+        BackupFile.write(bare, longer.group(), longer, batches);
+        both = new StoredGroup(List.of(cut, bare), Optional.empty(), Optional.empty()).restore(release);
+        assertEquals(longer.executor().chainHead(), both.executor().chainHead());
     }
 
     @Test
