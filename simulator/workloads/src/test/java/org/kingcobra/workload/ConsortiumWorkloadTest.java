@@ -48,9 +48,14 @@ class ConsortiumWorkloadTest {
 
     @Test
     void aFaultThatItCannotInjectIsRejected() {
-        Scenario twins = scenarioOf(0).with(FaultPlan.of(new Fault.Twins(0, TimeSpan.ever())));
+        for (Fault fault : List.of(
+                new Fault.Twins(0, TimeSpan.ever()),
+                new Fault.Skew(0, TimeSpan.ever(), 0, Fault.Skew.WRONG_DATE_MICROS),
+                new Fault.Byzantine(7, TimeSpan.ever(), Behavior.EQUIVOCATOR))) {
+            Scenario scenario = scenarioOf(0).with(FaultPlan.of(fault));
 
-        assertThrows(IllegalArgumentException.class, () -> Simulation.run(twins));
+            assertThrows(IllegalArgumentException.class, () -> Simulation.run(scenario), fault::toString);
+        }
     }
 
     /** The backup of this schedule has more tile files than all replicas serve in one second. */

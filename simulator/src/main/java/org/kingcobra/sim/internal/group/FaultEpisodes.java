@@ -71,6 +71,7 @@ public final class FaultEpisodes {
     public static boolean supports(Fault fault) {
         return !(fault instanceof Fault.ClientFault
                 || fault instanceof Fault.Twins
+                || (fault instanceof Fault.Skew skew && skew.jumpMicros() >= Fault.Skew.WRONG_DATE_MICROS)
                 || (fault instanceof Fault.Byzantine byzantine && UNSUPPORTED.contains(byzantine.behavior()))
                 || (fault instanceof Fault.Restart restart && restart.found() == DiskOutcome.ROT)
                 || (fault instanceof Fault.DiskFault disk && disk.what() == FaultKind.DiskFaultKind.ROTTING));

@@ -40,9 +40,7 @@ final class Adversary {
         faults = new FaultEpisodes(scenario);
         int f = new GroupSize(founders.size()).f();
         for (Fault.Byzantine fault : Iterables.filter(scenario.plan().faults(), Fault.Byzantine.class)) {
-            if (parties.size() < f && fault.replicaId() < founders.size()) {
-                parties.put(fault.replicaId(), founders.get(fault.replicaId()));
-            }
+            parties.put(fault.replicaId(), founders.get(fault.replicaId()));
         }
         while (parties.size() < f) {
             parties.computeIfAbsent(random.below(founders.size()), founders::get);

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
+import com.google.common.collect.FluentIterable;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
@@ -55,10 +56,19 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
     }
 
     private static int parties(Scenario scenario) {
-        return scenario.replicas() >= 7
+        return scenario.replicas() > 4
+                        || !fitsByzantineFaults(scenario, 4)
                         || RandomStream.named(scenario.seed(), "parties").below(6) == 0
                 ? 7
                 : 4;
+    }
+
+    private static boolean fitsByzantineFaults(Scenario scenario, int parties) {
+        Set<Integer> ids = FluentIterable.from(scenario.plan().faults())
+                .filter(Fault.Byzantine.class)
+                .transform(Fault.Byzantine::replicaId)
+                .toSet();
+        return 3 * ids.size() < parties && ids.stream().allMatch(id -> id < parties);
     }
 
     @Override
@@ -71,6 +81,9 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
         checkArgument(
                 !scenario.beyondBudget(),
                 "the workload consortium cannot have more than f faulty replicas: write 'within'");
+        checkArgument(
+                fitsByzantineFaults(scenario, 7),
+                "the workload consortium has at most seven parties: make at most two of the replicas 0 to 6 Byzantine");
         for (Fault fault : scenario.plan().faults()) {
             checkArgument(
                     FaultEpisodes.supports(fault),
