@@ -37,9 +37,9 @@ import org.kingcobra.sim.workload.StateMachineWorkload;
 
 class SimulationTest {
     @Tag("full")
+    @Tag("full")
     // simulation
     @SimTest(schedules = 50) // 50 groups of four in virtual time: crashes, partitions, bad disks, Byzantine replicas
-    @Tag("full")
     void everybodyReadsTheSameGuestbook(Sim sim) {
         sim.stateMachine(Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("visitor " + client))
                 .byzantineClients(ClientFaultKind.CONFLICTING) // one signs two entries with one number
