@@ -1,7 +1,9 @@
 package org.kingcobra.fusion.service;
 
+import java.util.function.Consumer;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
@@ -39,7 +41,7 @@ final class Channels {
                 FusionStatus.PERIOD_IS_FIXED,
                 FusionReason.PERIOD_FIXED.with());
         Channel channel = nextEpoch(old.name(), reconfigure.rules(), call).withExclusionsOf(old);
-        state.dropOpenRounds(old, call);
+        state.dropOpenRounds(old, call::cancel);
         store(channel, call);
         restartTests(old, channel);
         state.beginEpoch(channel, call.now());
@@ -83,7 +85,14 @@ final class Channels {
     }
 
     void delete(DeleteChannel delete, Invocation call) {
-        state.remove(state.owned(delete.channel(), call), call);
+        state.remove(state.owned(delete.channel(), call), call::cancel);
+    }
+
+    /** Deletes a channel that is charged to a former party, unless a service owns it and so relies on it. */
+    void free(Channel channel, Consumer<TimerId> cancel) {
+        if (channel.config().service().isEmpty()) {
+            state.remove(channel, cancel);
+        }
     }
 
     private void store(Channel channel, Invocation call) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
@@ -98,9 +99,9 @@ final class FusionState {
     }
 
     /** Removes a channel, and all that is kept of it. */
-    void remove(Channel channel, Invocation call) {
+    void remove(Channel channel, Consumer<TimerId> cancel) {
         channels.remove(channel.name());
-        dropOpenRounds(channel, call);
+        dropOpenRounds(channel, cancel);
         results.withPrefix(channel.name()).clear();
         for (int sensor = 0; sensor < channel.sensorCount(); sensor++) {
             book.forget(channel.key(sensor));
@@ -108,9 +109,9 @@ final class FusionState {
         progress.remove(channel.name());
     }
 
-    void dropOpenRounds(Channel channel, Invocation call) {
+    void dropOpenRounds(Channel channel, Consumer<TimerId> cancel) {
         rounds.withPrefix(channel.name()).clear();
-        deadlines.remove(channel.name()).ifPresent(timer -> call.cancel(timer.id()));
+        deadlines.remove(channel.name()).map(RoundTimer::id).ifPresent(cancel);
     }
 
     /** A copy of the readings of an open round, by the index of their sensor. */

@@ -1,5 +1,6 @@
 package org.kingcobra.fusion.service;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,16 +19,17 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.Service;
-import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
@@ -150,10 +152,41 @@ class OwnershipTest {
     }
 
     @Test
-    void theAuthorityCannotSweepAChannelFromUnderItsService() {
-        Service fusion = FusionService.MOUNT.factory().apply(new StateSpace("fusion", new Journal()));
+    void theAuthorityFreesAFormerPartysChannelsButNotThoseOfServicesOrOtherParties() {
+        ServiceHarness parties = ServiceHarness.ofParties(
+                List.of("acme", "bolt", "cedar", "carrier"), 3, FusionService.MOUNT, service("fleet", InFleet.class));
+        parties.advanceTo(START);
+        Client former = parties.client("carrier");
+        handler = call -> call.call(new CreateChannel("truck", rules));
+        former.call(new InFleet());
+        parties.client("acme").call(new CreateChannel("hall", rules));
+        Service fusion = requireNonNull(
+                parties.unwrap(BatchExecutor.class).activeServices().get(FusionService.NAME));
+        List<StateEntry> kept = Services.entries(fusion).toList();
+        for (String name : List.of("attic", "room")) {
+            former.call(new CreateChannel(name, rules));
+            for (int round = 0; round < 2; round++) {
+                parties.advance(Duration.ofMinutes(2));
+                former.call(new SubmitValues(name, List.of(SensorValue.of("a", BigDecimal.ONE))));
+            }
+        }
 
-        assertEquals(Set.of(), ((Dispatcher) fusion).sweepableMaps());
+        decide(parties, authority -> authority.expel("carrier", OptionalInt.of(3), /* mayLowerF= */ true));
+        assertThrows(
+                RefusedException.class,
+                () -> new GroupAuthority(parties.client("acme")).freeStorage("carrier", "fusion", "progress"));
+        decide(parties, authority -> authority.freeStorage("carrier", "fusion", "channels"));
+        parties.advance(Duration.ofSeconds(1));
+
+        assertEquals(kept, Services.entries(fusion).toList());
+    }
+
+    private static void decide(ServiceHarness parties, Consumer<GroupAuthority> change) {
+        for (String party : List.of("acme", "bolt")) {
+            GroupAuthority authority = new GroupAuthority(parties.client(party));
+            assertThrows(MoreApprovalsNeededException.class, () -> change.accept(authority));
+        }
+        change.accept(new GroupAuthority(parties.client("cedar")));
     }
 
     @Test
