@@ -119,9 +119,18 @@ final class ChannelBridge {
         readingBuffer.repeatHeld(clock.instant());
     }
 
-    /** Submits all waiting values. Those without an answer wait again: they have times, so a repetition does no harm. */
+    /** Submits as many values as wait now. The sensors take turns, so no value waits behind another sensor's flood. */
     void feed() {
-        List<SensorValue> values = readingBuffer.take();
+        int left = readingBuffer.size();
+        while (left > 0 && readingBuffer.size() > 0) {
+            List<SensorValue> turn = readingBuffer.take(SIGNATURES_PER_COMMAND);
+            submit(turn);
+            left -= turn.size();
+        }
+    }
+
+    /** Values without an answer wait again: they have times, so a repetition does no harm. */
+    private void submit(List<SensorValue> values) {
         int done = 0;
         try {
             while (done < values.size()) {

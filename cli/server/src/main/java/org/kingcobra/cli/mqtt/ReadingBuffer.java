@@ -216,11 +216,22 @@ final class ReadingBuffer {
     }
 
     /** Removes all waiting values, oldest first. */
-    synchronized List<SensorValue> take() {
+    List<SensorValue> take() {
+        return take(Integer.MAX_VALUE);
+    }
+
+    /** Removes waiting values, oldest first. Their sensors share the signatures equally, but each gets at least one. */
+    synchronized List<SensorValue> take(int signatures) {
+        long senders =
+                waiting.values().stream().filter(rounds -> !rounds.isEmpty()).count();
         List<SensorValue> taken = new ArrayList<>();
         for (NavigableMap<Long, SensorValue> rounds : waiting.values()) {
-            taken.addAll(rounds.values());
-            rounds.clear();
+            int signed = 0;
+            while (!rounds.isEmpty() && signed < Math.max(1, signatures / senders)) {
+                SensorValue oldest = rounds.pollFirstEntry().getValue();
+                signed += oldest.signature().isPresent() ? 1 : 0;
+                taken.add(oldest);
+            }
         }
         taken.sort(Comparator.comparing(value -> value.time().orElseThrow()));
         return taken;
@@ -252,6 +263,11 @@ final class ReadingBuffer {
     }
 
     synchronized String report(Instant now) {
-        return Reports.counts(now, waiting.values().stream().mapToInt(Map::size).sum(), counts);
+        return Reports.counts(now, size(), counts);
+    }
+
+    /** How many values wait. */
+    synchronized int size() {
+        return waiting.values().stream().mapToInt(Map::size).sum();
     }
 }

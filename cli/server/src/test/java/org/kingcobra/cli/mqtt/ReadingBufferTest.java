@@ -17,11 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.cli.UsageException;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionService;
 
 class ReadingBufferTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
@@ -130,6 +135,32 @@ class ReadingBufferTest {
                 .forEach(second -> receive(readingBuffer, "sensors/hall/a", "[{\"v\":1,\"t\":" + second + "}]"));
         assertTrue(readingBuffer.report(NOW).endsWith("\"waiting\":13,\"OVERFLOW\":288}"), readingBuffer.report(NOW));
         assertEquals("b", readingBuffer.take().get(0).sensor());
+    }
+
+    @Test
+    void aValueDoesNotWaitBehindAnotherSensorsFloodOfSignedValues() throws UsageException, InterruptedException {
+        ServiceHarness group = ServiceHarness.with(FusionService.MOUNT);
+        group.advanceTo(NOW);
+        Client client = group.client(Identities.wellKnown("bridge"));
+        ChannelRules.CloseRule longGrace = new ChannelRules.CloseRule(Duration.ofSeconds(1), Duration.ofMinutes(4));
+        client.call(new CreateChannel("hall", config(1, "a", "b").rules().with(longGrace)));
+        ChannelRoutes routes =
+                ChannelRoutes.parse(List.of("hall=+"), List.of(), List.of()).get(0);
+        List<Long> batches = new ArrayList<>();
+        ChannelBridge bridge = new ChannelBridge(routes, client, () -> NOW, line -> batches.add(group.sequence()));
+        for (int second = 0; second < 200; second++) {
+            String signed = "{\"value\":1,\"time\":" + second + ",\"signature\":\"" + "A".repeat(86) + "\"}";
+            receive(bridge.readingBuffer(), "a", signed);
+        }
+        receive(bridge.readingBuffer(), "b", "1e99"); // It is out of range, so its answer is logged.
+        long first = group.sequence() + 1;
+        batches.clear();
+
+        bridge.feed();
+
+        assertEquals(List.of(first, first), batches, "the first command has values of both sensors");
+        String counts = bridge.counts().json();
+        assertTrue(counts.endsWith("\"waiting\":0,\"BEYOND_THE_LIMITS\":1,\"ROUND_CLOSED\":200}"), counts);
     }
 
     @Test
