@@ -29,6 +29,7 @@ import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.WorkMeter;
 
 /**
  * Encodes the values of one Java type as a Protocol Buffers message. Each value has exactly one canonical encoding.
@@ -276,14 +277,21 @@ public final class RecordCodec<T> implements Codec<T> {
      * @throws MalformedStateException for any other bytes. Its message is the signed form of a reason, and follows from
      *     the bytes and the {@link #fingerprint}. Its cause has the reason, whose wording may differ between releases
      */
-    @SuppressWarnings({"unchecked", "IllegalCatch"}) // A constructor that others wrote may throw anything.
     public T decodeRequest(ByteString bytes, int version) throws MalformedStateException {
+        return decodeRequest(bytes, version, new WorkMeter());
+    }
+
+    /** As {@link #decodeRequest(ByteString, int)}, and counts the work of sorting sets and maps, also if it then fails. */
+    @SuppressWarnings({"unchecked", "IllegalCatch"}) // A constructor that others wrote may throw anything.
+    public T decodeRequest(ByteString bytes, int version, WorkMeter work) throws MalformedStateException {
         ValueReader reader = ValueReader.ofRequest(bytes, version);
         try {
             return (T) reader.whole(shape, bytes.size());
         } catch (IOException | RuntimeException e) {
             Invariants.stopUnlessCommon(e);
             throw new MalformedStateException(reader.failure(), e);
+        } finally {
+            work.count(reader.sortingSteps());
         }
     }
 

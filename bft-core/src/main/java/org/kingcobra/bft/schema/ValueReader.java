@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -14,6 +15,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.math.RoundingMode;
 import java.time.LocalDate;
 import java.time.Period;
 import java.time.temporal.TemporalAccessor;
@@ -56,6 +58,7 @@ final class ValueReader {
     private long valuesLeft;
     private int depth;
     private boolean isRequest;
+    private long sortingSteps;
 
     /** The record that is being read, and its field, if the reader is within one. */
     private @Nullable Struct atStruct;
@@ -78,6 +81,11 @@ final class ValueReader {
         ValueReader reader = new ValueReader(bytes, version, /* skipsUnknown= */ false, RecordCodec.REQUEST_VALUES_MAX);
         reader.isRequest = true;
         return reader;
+    }
+
+    /** The work of sorting the sets and maps so far: about n log n comparisons each, two to a step. */
+    long sortingSteps() {
+        return sortingSteps;
     }
 
     /** Says where a read has failed. The text has only names that the type's fingerprint covers, so replicas agree on it. */
@@ -165,6 +173,9 @@ final class ValueReader {
 
     /** The elements of a set in an answer may differ only in fields that this code skips. */
     private Object collect(ListOf list, List<?> elements) {
+        if (list.container() != Shape.Container.LIST && !elements.isEmpty()) {
+            sortingSteps += (long) elements.size() * (IntMath.log2(elements.size(), RoundingMode.FLOOR) / 2);
+        }
         boolean isSet = !list.isMap() && list.container() != Shape.Container.LIST;
         return isSet && skipsUnknown ? ImmutableSortedSet.copyOf(list.order(), elements) : list.collect(elements);
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Currency;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.text.Currencies;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class EverydayTypesTest {
@@ -118,6 +120,30 @@ class EverydayTypesTest {
         Copied {
             all = Set.copyOf(all);
         }
+    }
+
+    record AsSet(Set<Long> all) implements Command<Long> {}
+
+    record AsList(List<Long> all) implements Command<Long> {}
+
+    @Test
+    void aRequestPaysForSortingItsSetEvenIfADuplicateMakesItMalformed() {
+        Client client = ServiceHarness.withOnly(Services.mount("steps", service -> {
+                    service.command(
+                            AsSet.class, (set, call) -> service.space().work().stepsLeft());
+                    service.command(
+                            AsList.class, (list, call) -> service.space().work().stepsLeft());
+                    return service;
+                }))
+                .client("alice");
+        List<Long> all = LongStream.range(0, 1_024).boxed().toList();
+        assertEquals(5 * 1_024, client.call(new AsList(all)) - client.call(new AsSet(new TreeSet<>(all))));
+
+        WorkMeter work = new WorkMeter();
+        ByteString duplicates = RecordCodec.of(AsList.class).encode(new AsList(Collections.nCopies(1_024, 1L)));
+        assertThrows(
+                MalformedStateException.class, () -> RecordCodec.of(AsSet.class).decodeRequest(duplicates, 1, work));
+        assertEquals(5 * 1_024, Long.MAX_VALUE - work.stepsLeft());
     }
 
     @Test
