@@ -26,10 +26,10 @@ import org.kingcobra.bft.model.Digest;
  *
  * <ul>
  *   <li>When n-f replicas have passed an event that lacks its copies: wait for the others, and then skip it.
- *   <li>When f+1 links are new since the last event: report a gap of unknown size, because no later event may come to show it.
+ *   <li>When the links to f+1 voters are new since the last event: report a gap of unknown size, because no later event may come to show it.
  * </ul>
  *
- * <p>f replicas alone can cause neither. This class is not thread-safe.
+ * <p>f voters can cause neither, even with the help of standbys. This class is not thread-safe.
  */
 public final class EventSequencer {
     /** The environment of one subscription. */
@@ -87,6 +87,7 @@ public final class EventSequencer {
 
     private long nextNumber = 1;
     private boolean awaitsCopies;
+    private boolean awaitsLinks;
 
     /**
      * Events told by one replica that wait for others' copies, or for an earlier event. Each replica has as much room: one that invents
@@ -151,14 +152,22 @@ public final class EventSequencer {
     /** The link to a replica is new, so events may have been lost. */
     public void linked(int replica) {
         if (relinked.add(replica)
-                && relinked.size() == io.configuration().size().oneCorrect()) {
+                && !awaitsLinks
+                && relinked.size() >= io.configuration().size().oneCorrect()) {
+            awaitsLinks = true;
             io.after(GAP_WAIT_MICROS, () -> {
-                if (relinked.size() >= io.configuration().size().oneCorrect()) {
+                awaitsLinks = false;
+                if (relinkedVoters() >= io.configuration().size().oneCorrect()) {
                     relinked.clear();
                     io.deliverGap(OptionalLong.empty());
                 }
             });
         }
+    }
+
+    /** A client may learn that a replica votes only after it has linked to it. */
+    private long relinkedVoters() {
+        return relinked.stream().filter(io.configuration()::votes).count();
     }
 
     private boolean isOfOwnHistory(SignedReply reply) {
@@ -267,7 +276,8 @@ public final class EventSequencer {
 
     private long replicasWithoutRoom() {
         return copies.values().stream()
-                .filter(told -> told.newestDropped >= nextNumber)
+                .filter(told ->
+                        told.newestDropped >= nextNumber && io.configuration().votes(told.replica))
                 .count();
     }
 
@@ -291,7 +301,7 @@ public final class EventSequencer {
         boolean hasAccepted = waiting.headMap(start).values().stream()
                 .anyMatch(event -> event.accepted().isPresent());
         return start > nextNumber
-                && (relinked.size() >= oneCorrect
+                && (relinkedVoters() >= oneCorrect
                         || replicasWithoutRoom() >= oneCorrect
                         || (hasAccepted && (started || replicasWithoutRoom() > 0)));
     }

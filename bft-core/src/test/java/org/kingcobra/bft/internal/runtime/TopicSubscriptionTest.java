@@ -180,6 +180,28 @@ class TopicSubscriptionTest {
     }
 
     @Test
+    void standbysCauseNoGapByReconnectingOrFlooding() {
+        subscription.established();
+        group.eventBytesMax = 4 * 4_096;
+        for (int standby : List.of(4, 5)) {
+            for (long number = 1; number <= 5; number++) {
+                group.sinks.get(0).receive(standby, Replies.signed(0, number, Replies.event("news", number, "x")));
+            }
+        }
+        List.of(0, 4, 5).forEach(group.sinks.get(0)::linked);
+        passTime();
+        tellAll(7, "seven");
+        assertEquals(List.of(7L), numbers());
+        assertEquals(List.of(), gaps);
+
+        for (int replica : List.of(4, 5, 0, 1)) {
+            group.sinks.get(0).linked(replica);
+            passTime();
+        }
+        assertEquals(List.of(OptionalLong.empty()), gaps);
+    }
+
+    @Test
     void aReconnectionIsAGapButOneReplicaCannotCauseAny() {
         subscription.established();
         tellAll(1, "one");
