@@ -59,6 +59,13 @@ final class EventHistory {
 
     /** The events of a type among the first {@code count} events of all types. */
     <E> List<E> first(int count, Class<E> type) {
+        return byName.get(declaredName(type)).stream()
+                .takeWhile(event -> event.position < count)
+                .map(event -> event.as(type))
+                .toList();
+    }
+
+    String declaredName(Class<?> type) {
         String name = RecordCodec.of(type).name();
         checkArgument(
                 declared.containsKey(name),
@@ -69,9 +76,6 @@ final class EventHistory {
                 declared.get(name).size() == 1,
                 "several event classes have the name %s, so their events cannot be told apart: rename one",
                 name);
-        return byName.get(name).stream()
-                .takeWhile(event -> event.position < count)
-                .map(event -> event.as(type))
-                .toList();
+        return name;
     }
 }

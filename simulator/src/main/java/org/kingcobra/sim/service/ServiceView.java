@@ -61,6 +61,17 @@ public interface ServiceView {
     <E> List<E> events(Class<E> type);
 
     /**
+     * Asks the guard of an event whether a client may receive it, so that a check can verify access control.
+     *
+     * @param reader the subscriber
+     * @param type the class of an event, as for {@link #events}
+     * @param subject the event's subject (routing key), or the empty string if it has none
+     * @return whether a replica in the state of this view would send such an event to that client
+     * @throws IllegalArgumentException if no mounted service declares such an event, or different events have its name
+     */
+    boolean mayReceive(ClientId reader, Class<?> type, String subject);
+
+    /**
      * Returns the organization (party) to which a client belongs.
      *
      * @param client the public key of a simulated client or of the operator

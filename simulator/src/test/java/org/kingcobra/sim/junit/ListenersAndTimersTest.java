@@ -175,6 +175,21 @@ class ListenersAndTimersTest {
     }
 
     @Test
+    void aCheckFindsWhoMayReceiveAnEventAndAGuardThatThrows() {
+        door.with(Services.mount("bell", service -> {
+            service.event(Rang.class, (subject, reader) -> reader.isOf(subject.substring(0, 1)));
+            return service;
+        }));
+        door.always((service, group) -> group.clients()
+                .forEach(client -> assertEquals(
+                        group.partyOf(client).equals(Optional.of("a")), group.mayReceive(client, Rang.class, "a1"))));
+        run(SEQUENCES);
+
+        door.always((service, group) -> group.mayReceive(group.clients().get(0), Rang.class, ""));
+        assertFails(SEQUENCES, "StringIndexOutOfBoundsException", "in the guard of Rang");
+    }
+
+    @Test
     void aCheckCannotAskForAnEventWhoseNameIsAmbiguous() {
         door.with(Services.mount(Bell::new), Services.mount(Clock::new)).setUp(new Clock.Wind());
         door.always((service, group) -> assertEquals(List.of(), group.events(Rang.class)));
