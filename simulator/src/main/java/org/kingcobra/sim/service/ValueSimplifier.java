@@ -2,6 +2,9 @@ package org.kingcobra.sim.service;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -33,32 +36,60 @@ final class ValueSimplifier {
                             ? (list.isMap() ? Map.class : list.container() == Container.LIST ? List.class : Set.class)
                             : part.value().getClass());
         }
+
+        Domain(FieldDescriptor field) {
+            this(new ValuePart.Label(field.getContainingType().getFullName(), field.getName()), Message.class);
+        }
     }
 
     private final SetMultimap<Domain, Object> samples = LinkedHashMultimap.create();
     private final boolean isDefaultGenerator;
     private final boolean isUnconstrained;
+    private final Set<Class<?>> listedTypes;
 
     ValueSimplifier(List<Object> requests, boolean isDefaultGenerator, Set<Class<?>> listedTypes) {
         this.isDefaultGenerator = isDefaultGenerator;
+        this.listedTypes = listedTypes;
         isUnconstrained = isDefaultGenerator && listedTypes.stream().allMatch(String.class::equals);
         for (Object request : requests) {
-            ValuePart.ofRequest(request).flatten().forEach(part -> samples.put(new Domain(part), part.value()));
+            ValuePart.ofRequest(request).flatten().forEach(part -> addSample(new Domain(part), part.value()));
         }
+    }
+
+    private void addSample(Domain domain, Object value) {
+        if (samples.put(domain, value) && value instanceof Message message) {
+            for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+                valuesOf(message, field).forEach(each -> addSample(new Domain(field), each));
+            }
+        }
+    }
+
+    private static List<?> valuesOf(Message message, FieldDescriptor field) {
+        if (field.isRepeated()) {
+            return (List<?>) message.getField(field);
+        }
+        return field.hasPresence() && !message.hasField(field) ? List.of() : List.of(message.getField(field));
     }
 
     /** Values that are strictly simpler than the part's, the simplest first. */
     List<Object> simpler(ValuePart part) {
-        Object value = part.value();
-        List<Object> candidates = new ArrayList<>(samples.get(new Domain(part)));
-        candidates.removeIf(sample -> isFixed(part) || compare(sample, value) >= 0);
-        candidates.sort(ValueSimplifier::compare);
+        List<Object> candidates = isFixed(part) ? List.of() : simpler(new Domain(part), part.value());
         if (isDefaultGenerator && part.shape() instanceof ListOf shape && !candidates.isEmpty()) {
-            List<?> list = shape.elementsOf(value);
+            List<?> list = shape.elementsOf(part.value());
             return IntStream.range(0, list.size())
                     .<Object>mapToObj(index -> shape.collect(without(list, index)))
                     .toList();
         }
+        return candidates;
+    }
+
+    private List<Object> simpler(Domain domain, Object value) {
+        if (value instanceof Message message && isDefaultGenerator && !listedTypes.contains(value.getClass())) {
+            return withOneFieldSimpler(message);
+        }
+        List<Object> candidates = new ArrayList<>(samples.get(domain));
+        candidates.removeIf(sample -> compare(sample, value) >= 0);
+        candidates.sort(ValueSimplifier::compare);
         List<Object> chosen = new ArrayList<>();
         for (int i = 0; i < candidates.size(); i += i < SAMPLES_TRIED ? 1 : Math.max(1, (candidates.size() - i) / 2)) {
             chosen.add(candidates.get(i));
@@ -75,6 +106,27 @@ final class ValueSimplifier {
             }
         }
         return chosen;
+    }
+
+    /** Copies of a generated message in which one value is left out or simpler. */
+    private List<Object> withOneFieldSimpler(Message message) {
+        List<Message.Builder> copies = new ArrayList<>();
+        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+            List<?> values = valuesOf(message, field);
+            for (int i = 0; i < values.size(); i++) {
+                if (field.isRepeated()) {
+                    copies.add(0, message.toBuilder().setField(field, without(values, i)));
+                } else if (field.hasPresence() && !field.isRequired()) {
+                    copies.add(0, message.toBuilder().clearField(field));
+                }
+                for (Object value : simpler(new Domain(field), values.get(i))) {
+                    Message.Builder copy = message.toBuilder();
+                    copies.add(
+                            field.isRepeated() ? copy.setRepeatedField(field, i, value) : copy.setField(field, value));
+                }
+            }
+        }
+        return copies.stream().<Object>map(Message.Builder::build).toList();
     }
 
     /** The sum of two amounts, if the test allows it. One request with that sum can often replace two. */
@@ -134,6 +186,10 @@ final class ValueSimplifier {
             return optional.isPresent() ? 1 : 0;
         } else if (value instanceof Map<?, ?> map) {
             return map.size();
+        } else if (value instanceof Message message) {
+            return message.getSerializedSize();
+        } else if (value instanceof EnumValueDescriptor constant) {
+            return constant.getIndex();
         }
         return value instanceof Collection<?> all ? all.size() : value instanceof String text ? text.length() : 0;
     }

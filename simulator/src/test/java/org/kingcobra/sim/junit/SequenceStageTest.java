@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
+import com.google.protobuf.DescriptorProtos.EnumValueDescriptorProto;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Files;
@@ -75,6 +77,33 @@ class SequenceStageTest {
 
     private String report(Bug bug) throws NoSuchMethodException {
         return failure(runs(bug, SEQUENCES, sim -> {}));
+    }
+
+    record Declare(EnumDescriptorProto type) implements Command<Long> {}
+
+    private static final class Declarations {
+        Declarations(Definition service) {
+            service.command(Declare.class, (declare, call) -> call.nextId());
+        }
+    }
+
+    @Test
+    void aGeneratedMessageShrinksToTheFieldThatMatters() {
+        List<EnumDescriptorProto> failing = new ArrayList<>();
+        Sim sim = new Sim();
+        sim.service(Declarations::new).after(Declare.class, call -> {
+            if (call.request().type().getValueList().stream().anyMatch(value -> value.getNumber() >= 3)) {
+                failing.add(call.request().type());
+                throw new AssertionError("too high");
+            }
+        });
+
+        assertHas(failure(runs(sim, SEQUENCES)), "too high");
+        assertEquals(
+                EnumDescriptorProto.newBuilder()
+                        .addValue(EnumValueDescriptorProto.newBuilder().setNumber(3))
+                        .build(),
+                failing.get(failing.size() - 1));
     }
 
     @Test
