@@ -43,6 +43,21 @@ class LargeLedgerTest {
     }
 
     @Test
+    void theLargestPaymentFitsIntoOneCommandAndALargerOneIsToldToMergeItsCoins() {
+        MeteredLedger metered = new MeteredLedger(new LedgerConfiguration(MINT.id(), 10_000, List.of(1L, 100L)), 4_096);
+        int most = ChangeMaker.COINS_MAX;
+        metered.mint(1, most + 1, ALICE.id());
+
+        Reply refused = metered.send(ALICE.id(), new Money.Pay(BOB.id(), most + 1));
+        assertStatus(LedgerStatus.AMOUNT_NOT_PAYABLE, refused);
+        assertEquals(LedgerReason.COINS_TOO_SMALL.with(most), refused.result().toStringUtf8());
+        assertEquals(
+                most, metered.run(ALICE.id(), new Money.Pay(BOB.id(), most)).coins());
+        assertEquals(most, metered.pure.ledger.balance(BOB.id()));
+        assertEquals(1, metered.pure.ledger.balance(ALICE.id()));
+    }
+
+    @Test
     void aWornCoinMovesOnlyByAmountWhichReplacesIt() {
         ledger.execute(MINT.id(), new Mint(1, 1, ALICE.id())).orThrow();
         int last = LedgerState.WORN_POSITION;
