@@ -43,8 +43,8 @@ class ErasureTest {
     @Test
     @Tag("full")
     void anOldRequestIdLosesItsAnswerAndStillPreventsARepeat() {
-        List<String> old = IntStream.range(0, 20)
-                .mapToObj(i -> i + "-ancient" + "x".repeat(150_000))
+        List<String> old = IntStream.range(0, 300)
+                .mapToObj(i -> i + "-ancient" + "x".repeat(10_000))
                 .toList();
         old.forEach(this::once);
         harness.advance(Duration.ofHours(26));

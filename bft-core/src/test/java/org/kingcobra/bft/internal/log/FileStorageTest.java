@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.RecoveryResult.Damage;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
@@ -214,6 +216,25 @@ class FileStorageTest {
             files.sync();
             files.freeSome();
             assertFalse(Files.exists(other.resolve("spare-0")), "freeing keeps up with writing");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewSegmentReusesAnOldFileUnlessAnErasureCameBetween(boolean erases) throws IOException {
+        ByteString old = ByteString.copyFromUtf8("secret".repeat(200_000));
+        storage.append("log-deleted-before", old);
+        storage.append("log-deleted-after", old);
+        storage.delete("log-deleted-before");
+        if (erases) {
+            storage.reuseNoPresentFile();
+        }
+        storage.delete("log-deleted-after");
+
+        for (String next : List.of("log-first", "log-second")) {
+            storage.append(next, KILOBYTE);
+            sync(storage);
+            assertEquals(!erases, Files.readString(folder.resolve(next)).contains("secret"), next);
         }
     }
 
