@@ -18,8 +18,11 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -183,6 +186,18 @@ class RelayIT {
     }
 
     @Test
+    void concurrentCallersEachGetTheReceiptOfTheirOwnEnvelope() {
+        Map<Notes.Put, CompletableFuture<Reply>> calls = new LinkedHashMap<>();
+        for (int i = 0; i < 8; i++) {
+            Notes.Put put = new Notes.Put("concurrent", "text " + i);
+            ByteString envelope = signed(i % 2 == 0 ? acme : bank, command(put));
+            calls.put(put, CompletableFuture.supplyAsync(() -> relayed(envelope), task -> new Thread(task).start()));
+        }
+        calls.forEach((put, reply) -> assertEquals(
+                put.text(), NamedRequest.answer(put, reply.join()).orThrow().text()));
+    }
+
+    @Test
     void aRelayRenewsNoReceipt() {
         byte[] receipt =
                 post(relay, signed(bank, command(new Notes.Put("old", "text")))).body();
@@ -200,6 +215,7 @@ class RelayIT {
         ByteString forged = spent.substring(0, spent.size() - 64).concat(bank.sign(Digest.of(spent)));
         ByteString early = new EnvelopeSigner(carrier.groupId(), bank).sign(1L << 60, 1L << 60, List.of(command(put)));
 
+        assertResponse(413, "BODY_TOO_LARGE", post(relay, ByteString.copyFrom(new byte[(64 << 10) + 1])));
         assertResponse(400, "INVALID_ENVELOPE", post(relay, forged));
         assertTrue(relayed(spent).isDone());
         for (int i = 0; i <= Relay.ENVELOPES_PER_KEY_MAX; i++) {

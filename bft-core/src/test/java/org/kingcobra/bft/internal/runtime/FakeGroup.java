@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -15,6 +16,8 @@ import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -27,6 +30,7 @@ final class FakeGroup implements GroupAccess {
     Executor listeners = MoreExecutors.directExecutor();
     long eventBytesMax = 64L << 20;
     private final EventBudget eventBudget = new EventBudget(() -> eventBytesMax);
+    final Semaphore relayedCopies = new Semaphore(0);
     boolean detached;
     long fresh = 1;
     int signatureChecks;
@@ -103,6 +107,21 @@ final class FakeGroup implements GroupAccess {
     @Override
     public void read(GroupClient client, ClientEffect.SendRead<?> read) {
         reads.add(read);
+    }
+
+    @Override
+    public void offer(GroupClient relay, int replica, LinkRelayOffer offer) {
+        relay.relayed(
+                replica,
+                LinkRelayReply.newBuilder()
+                        .setDigest(offer.getDigest())
+                        .setVerdict(LinkRelayReply.Verdict.OPEN)
+                        .build());
+    }
+
+    @Override
+    public void relayTo(int replica, ByteString envelope) {
+        relayedCopies.release();
     }
 
     @Override
