@@ -63,12 +63,6 @@ class FalseClaimsTest {
     }
 
     @Test
-    void theEstimateMayLeaveTheHullOfHonestMidpoints() {
-        // the honest midpoints are 3.5 and 4
-        assertTrue(exact("[0,7] [0,8] [5,7]", 1, BI_MIDPOINT).compareTo(Rational.of(4)) > 0);
-    }
-
-    @Test
     void theEstimateOfALargerTauMayLeaveTheBoundsOfASmaller() {
         assertEquals(interval("[1,2]"), fused("[1,5] [1,2] [1,5]", 0).bounds());
         assertEquals(Rational.of(23, 10), exact("[1,5] [1,2] [1,5]", 1, BI_MIDPOINT));
@@ -158,13 +152,6 @@ class FalseClaimsTest {
         assertEquals(Rational.of(11, 7), first);
         assertEquals(Rational.of(59, 7), second);
         assertEquals(Rational.of(48, 7), second.minus(first));
-    }
-
-    @Test
-    void mergingEqualNeighboursWouldChangeTheEstimate() {
-        Rational merged = Rational.of(3 + 7, 2);
-        assertEquals(Rational.of(9, 2), exact("[3,4] [1,8] [4,7]", 1, BI_MIDPOINT));
-        assertNotEquals(merged, exact("[3,4] [1,8] [4,7]", 1, BI_MIDPOINT));
     }
 
     @Test

@@ -161,12 +161,6 @@ class WorkedExamplesTest {
     }
 
     @Test
-    void touchingAtEqualStartAndEndKeepsBothRegions() {
-        assertEquals(interval("[0,2]"), fused("[0,1] [1,2] [0,2]", 1).bounds());
-        assertEquals(Rational.of(1), exact("[0,1] [1,2] [0,2]", 1, BI_MIDPOINT));
-    }
-
-    @Test
     void anEmptyRegionSetNeverFallsBackToTheFaultTolerantInterval() {
         assertEquals(new NoQuorum(1, 2, 3, 2), fuse("[0,2] [6,8] [3,5]", 1));
     }

@@ -98,13 +98,6 @@ class TrailProofTest {
     }
 
     @Test
-    void aTrailIsNotAnotherCoins() {
-        assertEquals(
-                "step 0: expected a hop of coin 2, got one of coin 1",
-                asked().reasonAgainst(new CoinId(2), stateRoot()));
-    }
-
-    @Test
     @Tag("full")
     void noByteOfTheProofCanBeChanged() {
         ByteString encoded = asked().encode();

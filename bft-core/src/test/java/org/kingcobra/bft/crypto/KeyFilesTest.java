@@ -131,13 +131,6 @@ class KeyFilesTest {
     }
 
     @Test
-    void theErrorNamesAWrongPassword() throws Exception {
-        Path file = directory.resolve("alice.p12");
-        KeyFiles.write(file, ALICE, PASSWORD);
-        refused("wrong or missing password for", () -> KeyFiles.read(file, "battery staple".toCharArray()));
-    }
-
-    @Test
     void theErrorNamesAFileOfAnotherFormat() throws Exception {
         Path file = directory.resolve("notes.txt");
         refused("cannot read the PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));

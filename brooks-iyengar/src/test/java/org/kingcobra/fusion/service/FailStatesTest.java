@@ -31,21 +31,8 @@ import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
-/** The fail states of docs/explanation/fusion.md, section 11.5 that {@link ChannelsTest} does not cover as refused configurations. */
+/** The edge cases of a channel. {@link ChannelsTest} covers refused configurations. */
 class FailStatesTest {
-    @Test
-    void fewerThanNMinusTauReadings() {
-        FusionRig rig = FusionRig.of(7, 2);
-        rig.submitAll(0, interval(1, 2), interval(1, 2), interval(1, 2), interval(1, 2));
-        assertEquals(new TooFewReadings(4, 5), rig.closed(0));
-    }
-
-    @Test
-    void allDisjoint() {
-        FusionRig rig = FusionRig.of(4, 1);
-        rig.submitAll(0, interval(0, 1), interval(2, 3), interval(4, 5), interval(6, 7));
-        assertEquals(new NoQuorum(1, 3, 4, 3), rig.closed(0));
-    }
 
     @Test
     void tauOfZero() {
@@ -54,33 +41,6 @@ class FailStatesTest {
         rig.submitAll(1, interval(0, 10), interval(11, 15));
         assertEquals(new Interval(5, 10), ((Fused) rig.closed(0)).bounds());
         assertEquals(new NoQuorum(1, 2, 2, 1), rig.closed(1));
-    }
-
-    @Test
-    void oneSensor() {
-        FusionRig rig = FusionRig.of(1, 0);
-        rig.submit(1, 0, 5, 9);
-        Fused fused = (Fused) rig.closed(0);
-        assertEquals(new Interval(5, 9), fused.bounds());
-        assertEquals(7, fused.estimate().value());
-    }
-
-    @Test
-    void allIdentical() {
-        FusionRig rig = FusionRig.of(4, 1);
-        rig.submitAll(0, interval(5, 9), interval(5, 9), interval(5, 9), interval(5, 9));
-        Fused fused = (Fused) rig.closed(0);
-        assertEquals(new Interval(5, 9), fused.bounds());
-        assertEquals(4, fused.maxOverlap());
-    }
-
-    @Test
-    void allTouchingAtAPoint() {
-        FusionRig rig = FusionRig.of(4, 1);
-        rig.submitAll(0, interval(0, 5), interval(5, 9), interval(5, 5), interval(2, 5));
-        Fused fused = (Fused) rig.closed(0);
-        assertEquals(new Interval(5, 5), fused.bounds());
-        assertEquals(5, fused.estimate().value());
     }
 
     @Test

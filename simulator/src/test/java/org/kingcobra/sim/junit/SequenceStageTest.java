@@ -107,8 +107,12 @@ class SequenceStageTest {
     }
 
     @Test
-    void aReportShowsOnlyTheNeededCommandsAndTheirIdsFollow() throws NoSuchMethodException {
-        assertHas(report(Bug.REFUNDS_TWICE).replaceAll(" // .*", ""), """
+    void aReportShowsOnlyTheNeededCommandsAndItsReplayStringRepeatsIt() throws NoSuchMethodException {
+        String report = report(Bug.REFUNDS_TWICE);
+String replay = report.substring(report.lastIndexOf("sequence:"), report.lastIndexOf('"'));
+
+assertEquals(report, failure(runs(Bug.REFUNDS_TWICE, new Settings(1, replay), sim -> {})));
+assertHas(report.replaceAll(" // .*", ""), """
                 sim.example(/* clients= */ 1, harness -> {
                     var order1 = harness.client("client 0").call(new Orders.Open("a", 1));
                     harness.client("client 0").submit(new Orders.Pay(order1.id()));
@@ -183,14 +187,6 @@ class SequenceStageTest {
 
         assertEquals(List.of(), runs(sim, SEQUENCES).run());
         assertTrue(requests.get() > 10_000, requests::toString);
-    }
-
-    @Test
-    void theReplayStringGivesTheSameReport() throws NoSuchMethodException {
-        String report = report(Bug.KEEPS_THE_TIMER);
-        String replay = report.substring(report.lastIndexOf("sequence:"), report.lastIndexOf('"'));
-
-        assertEquals(report, failure(runs(Bug.KEEPS_THE_TIMER, new Settings(1, replay), sim -> {})));
     }
 
     @Tag("full")

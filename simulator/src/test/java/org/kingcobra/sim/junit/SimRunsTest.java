@@ -129,20 +129,14 @@ class SimRunsTest {
     }
 
     @Test
-    void aServiceThatReadsTheClockIsCaughtAtTheFirstCommandThatDiffers() {
+    void aServiceThatReadsTheClockIsCaughtAtTheFirstCommandThatDiffers() throws IOException {
         String message = failure(ClockReader::new);
         assertTrue(message.contains(" violates "), message);
         assertTrue(message.contains("is the first to differ"), message);
         assertTrue(message.contains("neither replica is to blame"), message);
         assertFalse(message.contains("no-false-accusation"), message);
-    }
-
-    @Test
-    @Tag("full")
-    void aServiceThatAnswersInTheOrderOfAHashTableIsCaught() {
-        String message = failure(HashOrder::new);
-        assertTrue(message.contains("is the first to differ"), message);
-        assertFalse(message.contains("no-false-accusation"), message);
+assertIsAFewLinesAndAPage(message.lines().toList());
+assertReplaysAndPassesWhenFixed(message.lines().toList());
     }
 
     @Test
@@ -169,27 +163,18 @@ class SimRunsTest {
         assertTrue(message.contains("\nfaults: none\n"), message);
     }
 
-    @Test
-    void aFailureIsAFewLinesAStringAndAPage() throws IOException {
-        List<String> lines = failure(ClockReader::new).lines().toList();
+    private void assertIsAFewLinesAndAPage(List<String> lines) throws IOException {
         assertTrue(lines.size() >= 5 && lines.size() <= 15, lines::toString);
         String last = lines.get(lines.size() - 1);
         assertTrue(last.startsWith("timeline: " + folder), lines::toString);
         String page = Files.readString(Path.of(last.substring("timeline: ".length())));
         assertTrue(page.contains("class=\"violated\"") && page.contains("<tr class=\"violates\">"), page);
-        String replay = lines.stream()
-                .filter(line -> line.startsWith("replay: @SimTest(replay = \"v2:"))
-                .findFirst()
-                .orElseThrow();
-        assertTrue(replay.endsWith("\")"), replay);
+        
     }
 
-    @Test
-    @Tag("full")
-    void theStringOfAFailureReplaysItAndPassesWithAServiceThatIsFixed() {
-        List<String> lines = failure(ClockReader::new).lines().toList();
+    private static void assertReplaysAndPassesWhenFixed(List<String> lines) {
         String replay = lines.stream()
-                .filter(line -> line.startsWith("replay: "))
+                .filter(line -> line.startsWith("replay: @SimTest(replay = \"v2:") && line.endsWith("\")"))
                 .map(line -> line.substring(line.indexOf('"') + 1, line.lastIndexOf('"')))
                 .findFirst()
                 .orElseThrow();
@@ -197,10 +182,10 @@ class SimRunsTest {
         Sim broken = new Sim().stateMachine(ClockReader::new, SimRunsTest::add);
         AssertionError again = assertThrows(
                 AssertionError.class,
-                () -> new SimRuns(broken, Optional.empty(), new Settings(1, replay), page, SHRINKING_RUNS).run());
+                () -> new SimRuns(broken, Optional.empty(), new Settings(1, replay), page, ShareOfTries.of(SHRINKING_RUNS)).run());
         assertTrue(String.valueOf(again.getMessage()).startsWith("the schedule that was replayed violates "));
         Sim fixed = new Sim().stateMachine(Counting::new, SimRunsTest::add);
-        new SimRuns(fixed, Optional.empty(), new Settings(1, replay), page, SHRINKING_RUNS).run();
+        new SimRuns(fixed, Optional.empty(), new Settings(1, replay), page, ShareOfTries.of(SHRINKING_RUNS)).run();
     }
 
     @SimTest(schedules = 1)
@@ -402,32 +387,6 @@ class SimRunsTest {
         @Override
         public Reply apply(Ordered command) {
             return Reply.done(super.apply(command).text() + " at " + System.nanoTime());
-        }
-    }
-
-    @DeterminismExemption("the simulator must find this")
-    private static final class HashOrder extends Counting {
-        private final Set<Object> visitors = new HashSet<>();
-
-        @Override
-        public Reply apply(Ordered command) {
-            Visitor visitor = new Visitor(command.payload().toStringUtf8());
-            visitors.add(visitor);
-            return Reply.done(visitors.toString());
-        }
-    }
-
-    /** Without a hash code of its own. */
-    private static final class Visitor {
-        private final String name;
-
-        Visitor(String name) {
-            this.name = name;
-        }
-
-        @Override
-        public String toString() {
-            return name;
         }
     }
 

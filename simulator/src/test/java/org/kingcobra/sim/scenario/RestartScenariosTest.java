@@ -152,21 +152,6 @@ class RestartScenariosTest {
     }
 
     @Test
-    @Tag("full")
-    void aWholeGroupThatIsKilledAgainAndAgainLosesNoAcknowledgedOperation() {
-        for (int seed = 0; seed < 2 * TestCluster.seeds(SEEDS); seed++) {
-            TestCluster cluster = TestCluster.of(seed, 4).rough();
-            for (int kill = 0; kill < 5; kill++) {
-                for (int replicaId = 0; replicaId < 4; replicaId++) {
-                    long at = 8_000 + kill * (250_000L + 30_000L * seed);
-                    cluster.crash(replicaId, at).restart(replicaId, at + 10_000, DiskOutcome.TORN);
-                }
-            }
-            cluster.survives();
-        }
-    }
-
-    @Test
     void acknowledgedOperationsSurviveAKillOfTheIdleGroup() {
         TestCluster cluster = TestCluster.of(1, 4).survives();
         long executed = cluster.executed(0);

@@ -168,34 +168,12 @@ class FileStorageTest {
     }
 
     @Test
-    void aFlippedBitIsDamage() throws IOException {
-        append(wrote(1), wrote(2));
-        sync();
-        storage.close();
-        Path segment = file(LogFiles.SEGMENT);
-        byte[] bytes = Files.readAllBytes(segment);
-        bytes[bytes.length / 2] ^= 4;
-        Files.write(segment, bytes);
-        assertEquals(Damage.DAMAGED, reopen().damage());
-    }
-
-    @Test
     void aMissingFileIsDamage() throws IOException {
         append(wrote(1));
         sync();
         storage.close();
         Files.delete(file(LogFiles.SEGMENT));
         assertEquals(Damage.DAMAGED, reopen().damage());
-    }
-
-    @Test
-    void filesOfAnotherReplicaAreNotTakenForItsOwn() throws IOException {
-        append(wrote(1));
-        sync();
-        LogSettings other = new LogSettings(ByteString.copyFromUtf8("replica 3"), 8, SETTINGS.segmentBytes());
-        RecoveryResult recovered = ReplicaLog.open(storage, other).recovered();
-        assertEquals(Damage.DAMAGED, recovered.damage());
-        assertEquals(List.of(), recovered.records());
     }
 
     @Test

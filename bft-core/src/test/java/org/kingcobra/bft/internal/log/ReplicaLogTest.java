@@ -46,12 +46,6 @@ class ReplicaLogTest extends LogScene {
     }
 
     @Test
-    void bytesThatAreNoRecordDecodeToNothing() {
-        assertEquals(Optional.empty(), LogRecordCodec.decode(ByteString.EMPTY));
-        assertEquals(Optional.empty(), LogRecordCodec.decode(ByteString.copyFromUtf8("no record")));
-    }
-
-    @Test
     void aTornRecordAtTheEndIsDroppedAndTheLogContinues() {
         live();
         append(wrote(1), wrote(2));

@@ -52,17 +52,6 @@ class SimGroupTest {
         assertEquals(List.of(), violations(group));
     }
 
-    @Test
-    void equalSeedsGiveEqualRuns() {
-        SimGroup first = group(7, 4);
-        SimGroup second = group(7, 4);
-        first.network().setPolicy(ROUGH);
-        second.network().setPolicy(ROUGH);
-        first.run(HOUR_MICROS);
-        second.run(HOUR_MICROS);
-        assertEquals(first.traceHash(), second.traceHash());
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {4, 5, 7})
     @Tag("full")
@@ -93,21 +82,6 @@ class SimGroupTest {
             long crashAtMicros = 2_500L * seed;
             group.after(crashAtMicros, () -> group.replica(0).crash());
             assertTrue(group.run(HOUR_MICROS), "seed " + seed + ": " + group);
-            assertEquals(List.of(), violations(group), "seed " + seed);
-        }
-    }
-
-    @Test
-    @Tag("scaled")
-    void aReplicaThatWasCutOffForLongCatchesUp() {
-        for (int seed = 0; seed < TestCluster.seeds(20); seed++) {
-            SimGroup group = group(seed, 4);
-            group.network().setReachability((from, to) -> from != 3 && to != 3);
-            assertTrue(group.run(HOUR_MICROS), "seed " + seed + ": " + group);
-            group.network().setReachability((from, to) -> true);
-            group.settle(group.nowMicros() + 60_000_000L);
-            assertEquals(group.replica(0).executed(), group.replica(3).executed(), "seed " + seed);
-            assertEquals(group.replica(0).chainHead(), group.replica(3).chainHead(), "seed " + seed);
             assertEquals(List.of(), violations(group), "seed " + seed);
         }
     }

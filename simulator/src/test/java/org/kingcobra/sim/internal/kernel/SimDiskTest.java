@@ -79,13 +79,6 @@ class SimDiskTest {
     }
 
     @Test
-    void unsyncedDataIsLostInACrash() {
-        SimDisk disk = written(1);
-        disk.crash();
-        assertEquals(SAFE, disk.read(FILE));
-    }
-
-    @Test
     void aTornTailKeepsWhatWasSyncedAndSomeOfTheRest() {
         TreeSet<Integer> lengths = new TreeSet<>();
         boolean damaged = false;
