@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -65,7 +66,13 @@ final class CourtFixture {
 
     private static final long START_MICROS = 1_800_000_000_000_000L;
 
-    final ServiceHarness harness;
+    /** Deriving a key takes longer than executing a command. */
+private static final Map<String, Identity> IDENTITIES = new ConcurrentHashMap<>();
+
+private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.defaults(key("authority"), 1_000_000_000));
+private static final Mount MARKET = MarketService.mount(key("authority"));
+
+final ServiceHarness harness;
     final Client authority;
     final List<Verdict> verdicts = new ArrayList<>();
 
@@ -86,9 +93,9 @@ final class CourtFixture {
                 .toList();
         harness = ServiceHarness.with(Stream.concat(
                         Stream.of(
-                                Ledger.mount(LedgerConfiguration.defaults(authorityKey, 1_000_000_000)),
+                                LEDGER,
                                 FusionService.MOUNT,
-                                MarketService.mount(authorityKey),
+                                MARKET,
                                 court.apply(CourtRules.defaults(authorityKey, roll))),
                         Stream.of(more))
                 .toArray(Mount[]::new));
@@ -103,7 +110,7 @@ final class CourtFixture {
     }
 
     private void startArbiter(int number, Judge judge) {
-        Identity identity = ServiceHarness.identity("arbiter " + number);
+        Identity identity = identity("arbiter " + number);
         programs.put(identity.id(), new Arbiter(harness.client(identity), identity, judge)::step);
     }
 
@@ -121,8 +128,12 @@ final class CourtFixture {
                 more);
     }
 
-    static ClientId key(String name) {
-        return ServiceHarness.identity(name).id();
+    private static Identity identity(String name) {
+return IDENTITIES.computeIfAbsent(name, ServiceHarness::identity);
+}
+
+static ClientId key(String name) {
+        return identity(name).id();
     }
 
     static long micros(Duration duration) {
@@ -137,7 +148,7 @@ final class CourtFixture {
         Litigant litigant;
 
         Party(String name) {
-            identity = ServiceHarness.identity(name);
+            identity = identity(name);
             client = harness.client(identity);
             key = identity.id();
             litigant = new Litigant(client, identity);

@@ -29,11 +29,9 @@ class HostileBytesProperties {
             List.copyOf(GoldenCommands.all().values());
 
     private MarketBench bench = MarketBench.withSally();
+private final Object before = bench.roots();
 
-    @BeforeTry
-    void freshMarket() {
-        bench = MarketBench.withSally();
-    }
+    
 
     @Property(tries = 300)
     void anyBytesAreAnsweredWithAStatusThatHasAName(@ForAll byte[] payload) {
@@ -49,7 +47,9 @@ class HostileBytesProperties {
     }
 
     private void answered(ByteString payload) {
-        var before = bench.roots();
+        if (!bench.roots().equals(before)) { // Most tries change nothing, and a new market is expensive.
+bench = MarketBench.withSally();
+}
         Reply reply = bench.harness.execute(MarketBench.BELLA, NamedRequest.TAG, payload);
         Status status = Statuses.of(reply);
         Statistics.collect(status.name());
@@ -57,7 +57,7 @@ class HostileBytesProperties {
         assertEquals(status == CoreStatus.DONE, reply.effective(), "nothing here ends otherwise than done or refused");
         if (!reply.effective()) {
             assertEquals(before, bench.roots());
-        }
+}
         if (status == CoreStatus.MALFORMED_COMMAND) {
             assertTrue(reply.explanation().matches("(?s)(expected|the request is not a valid) .*"), reply::text);
             assertFalse(reply.explanation().contains("%s"), reply::text);

@@ -25,7 +25,9 @@ final class Cast {
     static final LedgerConfiguration CONFIGURATION =
             new LedgerConfiguration(MINT.id(), 1_000_000, List.of(1L, 10L, 100L));
 
-    final ServiceHarness harness;
+    private static final Mount LEDGER = Ledger.mount(CONFIGURATION);
+
+final ServiceHarness harness;
 
     Cast(ServiceHarness harness) {
         this.harness = harness;
@@ -33,7 +35,7 @@ final class Cast {
 
     /** Alice holds coins 1 and 2 of 10, Bob coin 3 of 100. */
     static Cast withThreeCoins(Mount... above) {
-        Mount[] mounts = ObjectArrays.concat(Ledger.mount(CONFIGURATION), above);
+        Mount[] mounts = ObjectArrays.concat(LEDGER, above);
         Cast cast = new Cast(ServiceHarness.with(mounts));
         cast.done(MINT, new Mint(10, 2, ALICE.id()));
         cast.done(MINT, new Mint(100, 1, BOB.id()));

@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
@@ -221,13 +222,10 @@ class TransferTest {
     @Test
     void hopsTooFarBackAreNotFollowed() {
         int hops = TransferRule.LOOKED_BACK_MAX + 1;
-        for (int hop = 0; hop < hops; hop++) {
-            if (hop % 200 == 0) {
-                cast.harness.advanceTo(
-                        (1 + hop / 200) * Cast.CONFIGURATION.budget().periodMicros());
-            }
-            cast.harness.execute(ALICE, Ledger.TAG, LedgerCommands.transfer(List.of(spend(1, hop, ALICE))));
-        }
+        for (int first = 0; first < hops; first += 200) {
+cast.harness.advanceTo((1 + first / 200) * Cast.CONFIGURATION.budget().periodMicros());
+cast.done(ALICE, LedgerCommands.transfer(IntStream.range(first, Math.min(first + 200, hops)).mapToObj(hop -> spend(1, hop, ALICE)).toList()));
+}
         cast.refused(LedgerStatus.HOP_TOO_LONG_AGO, BOB, LedgerCommands.transfer(List.of(spend(1, 0, CAROL))));
         cast.refused(LedgerStatus.NOT_THE_OWNER, BOB, LedgerCommands.transfer(List.of(spend(1, 1, CAROL))));
         Reply many = cast.does(BOB, LedgerCommands.transferBatch(Collections.nCopies(1_000, spend(1, 1, CAROL))));

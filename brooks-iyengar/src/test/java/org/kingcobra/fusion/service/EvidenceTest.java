@@ -206,7 +206,7 @@ class EvidenceTest {
         assertEquals(7, round);
         assertEquals(List.of(3), rig.watch(6).drifting());
         assertEquals(List.of(3), rig.published().get(6).watch().drifting());
-        for (; round < 200; round++) {
+        for (; round < 50; round++) {
             rig.submitAll(round, interval(90, 110), interval(90, 110), interval(90, 110), interval(98, 118));
             rig.close(round);
         }

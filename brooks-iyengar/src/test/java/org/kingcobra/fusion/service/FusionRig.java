@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -41,7 +43,10 @@ final class FusionRig {
     /** Tenths, as in the five processors' readings. */
     static final ReadingLimits LIMITS = new ReadingLimits(-1_000, 1_000, 0, 400);
 
-    final List<SensorAccused> accused;
+    /** Deriving a key takes longer than executing a command. */
+private static final Map<String, Identity> SENSORS = new ConcurrentHashMap<>();
+
+final List<SensorAccused> accused;
     final ServiceHarness harness;
     private FusionConfig config;
 
@@ -52,7 +57,7 @@ final class FusionRig {
     }
 
     static Identity sensor(int number) {
-        return ServiceHarness.identity("S" + number);
+        return SENSORS.computeIfAbsent("S" + number, ServiceHarness::identity);
     }
 
     static ChannelRules rules(int sensors, int tau) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,7 +102,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
 
     private static void assertIsNamed(ContractGroup contract, int faulty, String falsehood) {
         try (Client client = contract.client()) {
-            Awaitility.await(falsehood).atMost(ContractGroup.TIMEOUT).until(() -> {
+            Awaitility.await(falsehood).pollInterval(Duration.ofMillis(5)).atMost(ContractGroup.TIMEOUT).until(() -> {
                 client.execute(Chronicle.TAG, Chronicle.line("truth"));
                 return !client.faults().isEmpty();
             });

@@ -51,7 +51,7 @@ class ScrubScheduleTest {
     @Test
     void aHugeStateIsReadWithinADayAndInSmallSteps() {
         List<Digest> pages = Collections.nCopies(400_000, Digest.ZERO);
-        IntSummaryStatistics reads = run((1 << 16) - 10, DAY - (1 << 16), pages);
+        IntSummaryStatistics reads = run((1 << 16) - 10, 2 * 3_600, pages);
         assertEquals(pages.size(), reads.getSum());
         assertEquals(64, reads.getMax());
     }

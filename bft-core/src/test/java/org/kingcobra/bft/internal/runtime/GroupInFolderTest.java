@@ -39,7 +39,11 @@ class GroupInFolderTest {
     @TempDir
     Path folder;
 
-    private ContractGroup start() {
+    private ContractGroup startOne() {
+return new ContractGroup(1, GroupOptions.in(folder));
+}
+
+private ContractGroup start() {
         return new ContractGroup(4, GroupOptions.in(folder));
     }
 
@@ -121,7 +125,7 @@ class GroupInFolderTest {
 
     @Test
     void aGroupOfAnotherSizeIsRefused() {
-        start().close();
+        startOne().close();
         GroupStartException refused =
                 assertThrows(GroupStartException.class, () -> new ContractGroup(7, GroupOptions.in(folder)));
         assertTrue(String.valueOf(refused.getMessage()).contains("7"), refused.getMessage());
@@ -129,16 +133,16 @@ class GroupInFolderTest {
 
     @Test
     void otherLimitsAndChangedRulesAreRefused() throws IOException {
-        start().close();
+        startOne().close();
         GroupOptions other = GroupOptions.in(folder)
                 .withSettings(EngineSettings.DEFAULT
                         .withLeaderTimeout(Duration.ofSeconds(2))
                         .withEnvelopeBytesMax(1 << 20));
-        assertThrows(GroupStartException.class, () -> new ContractGroup(4, other));
+        assertThrows(GroupStartException.class, () -> new ContractGroup(1, other));
 
         Path rules = folder.resolve("rules");
         Files.writeString(rules, Files.readString(rules).replace("clientsMax ", "clientsMax 1"));
-        assertThrows(GroupStartException.class, this::start);
+        assertThrows(GroupStartException.class, this::startOne);
     }
 
     @Test
@@ -163,10 +167,10 @@ class GroupInFolderTest {
 
     @Test
     void aDamagedGenesisIsNoNewGroup() throws IOException {
-        start().close();
+        startOne().close();
         Files.writeString(folder.resolve("genesis"), "no genesis");
-        assertThrows(GroupStartException.class, this::start);
+        assertThrows(GroupStartException.class, this::startOne);
         Files.delete(folder.resolve("genesis"));
-        assertThrows(GroupStartException.class, this::start);
+        assertThrows(GroupStartException.class, this::startOne);
     }
 }

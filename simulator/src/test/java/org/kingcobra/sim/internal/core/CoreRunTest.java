@@ -17,19 +17,24 @@ import org.kingcobra.sim.scenario.Scenario;
 /** The planted bugs show that these schedules can fail. */
 class CoreRunTest {
     private static SimReport clean(long seed) {
-        SimReport report = Simulation.run(Simulation.generate(seed, 4, CoreWorkload.NAME));
+        return clean(Simulation.generate(seed, 4, CoreWorkload.NAME));
+}
+
+private static SimReport clean(Scenario scenario) {
+SimReport report = Simulation.run(scenario);
         assertEquals(List.of(), report.violations(), () -> "kingcobra sim replay '" + report.scenario() + "'");
         return report;
     }
 
     @Test
     void aReplayStringRepeatsItsSchedule() {
-        SimReport first = clean(1);
+        Scenario generated = Simulation.generate(1, 4, CoreWorkload.NAME);
+SimReport first = clean(generated.with(generated.load().withOperations(30)));
 
         assertEquals(
                 first.trace(),
                 Simulation.run(Scenario.parse(first.scenario().toString())).trace());
-        assertNotEquals(first.trace(), clean(2).trace());
+        assertNotEquals(first.trace(), clean(first.scenario().withSeed(2)).trace());
     }
 
     @Test

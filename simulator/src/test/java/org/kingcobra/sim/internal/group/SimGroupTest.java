@@ -3,6 +3,8 @@ package org.kingcobra.sim.internal.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
+import static org.kingcobra.sim.internal.group.TestCluster.ROUGH;
+import static org.kingcobra.sim.internal.group.TestCluster.SETTINGS;
 
 import java.util.List;
 import java.util.Optional;
@@ -30,14 +32,9 @@ class SimGroupTest {
     /** It is more than two snapshots and the records after them, and less than all writes together. */
     private static final long DISK_BYTES = 60_000;
 
-    private static final OrderSettings SETTINGS = OrderSettings.DEFAULT
-            .withWindow(4, 8)
-            .withDeferralBytesMax(0)
-            .withBatchesUpTo(16, 1 << 20)
-            .withPendingEnvelopesMax(1_024)
-            .withTimersMicros(200_000, 50_000, 500_000);
+    
     private static final long HOUR_MICROS = 3_600_000_000L;
-    private static final LinkPolicy ROUGH = new LinkPolicy(100, 2_000, 50_000, 20_000, 1_000);
+    
 
     static List<Integer> sizes() {
         return ShareOfTries.of(List.of(4, 1, 5, 6, 7, 10));
