@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Context;
@@ -86,6 +87,7 @@ class OverdueWorkProperties {
     private record Run(String name, Instant time) {}
 
     @Property(tries = 20, shrinking = ShrinkingMode.OFF)
+    @Tag("heavy")
     void oneLongJumpRunsTheSameWorkInTheSameOrderAsManyShortOnes(@ForAll long seed) {
         Group calm = new Group(seed);
         Group late = new Group(seed);

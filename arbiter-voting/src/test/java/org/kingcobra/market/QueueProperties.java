@@ -17,6 +17,7 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
@@ -71,6 +72,7 @@ class QueueProperties {
     }
 
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
+    @Tag("heavy")
     void theQueueBehavesLikeADequeWithLeases(@ForAll("actions") List<Action> actions) {
         MarketBench bench = MarketBench.empty();
         done(bench.client(MarketBench.AUTHORITY).submit(new CreateQueue("other", 1)));

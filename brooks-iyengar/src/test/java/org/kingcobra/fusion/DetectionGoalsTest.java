@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.function.IntToDoubleFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.fusion.FusionResult.Outcome;
+import org.kingcobra.testing.ShareOfTries;
 
 /** The goals of docs/explanation/fusion.md, section 8.2, seeded: noise of one sigma cut off at three, intervals of three sigma, truth 0. */
 class DetectionGoalsTest {
@@ -173,8 +176,9 @@ class DetectionGoalsTest {
 
     // 8.2 d
     @Test
+    @Tag("scaled")
     void biasOfThreeSigmaIsFoundAsDriftWithinTwentyRounds() {
-        for (int sensors : new int[] {4, 8, 16}) {
+        for (int sensors : ShareOfTries.of(List.of(4, 8, 16))) {
             Found found = new Fleet(sensors, 31).driftingWithin(20, round -> 3, 400);
             assertTrue(found.faultySensors() >= 0.95, sensors + " sensors: " + found);
             Found alarms = new Fleet(sensors, 32).driftingWithin(40, round -> 3, 400);

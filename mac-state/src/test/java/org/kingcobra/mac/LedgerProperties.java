@@ -69,6 +69,7 @@ class LedgerProperties {
     }
 
     @Property(tries = 30, edgeCases = EdgeCasesMode.NONE)
+    @Tag("heavy")
     void replayAndRestoreGiveTheSameLedger(@ForAll("steps") List<Step> steps) {
         CoinOperations one = new CoinOperations(TransferRule::new);
         CoinOperations other = new CoinOperations(TransferRule::new);

@@ -23,6 +23,7 @@ class SignatureFuzzProperties {
     private static final Digest MESSAGE = Digest.of(ByteString.copyFromUtf8("message"));
 
     @Property(tries = 300)
+    @Tag("heavy")
     void anyKeyAndAnySignature(@ForAll @Size(32) byte[] key, @ForAll @Size(max = 66) byte[] signature) {
         for (Ed25519 scheme : SCHEMES) {
             assertFalse(scheme.verify(new ClientId(ByteString.copyFrom(key)), MESSAGE, ByteString.copyFrom(signature)));
@@ -30,6 +31,7 @@ class SignatureFuzzProperties {
     }
 
     @Property(tries = 300)
+    @Tag("heavy")
     void anyNonceUnderAGoodKey(@ForAll @Size(32) byte[] nonce, @ForAll @Size(32) byte[] s) {
         s[31] &= 0x0f; // mostly below the group order, so that the provider is asked
         ByteString signature = ByteString.copyFrom(nonce).concat(ByteString.copyFrom(s));

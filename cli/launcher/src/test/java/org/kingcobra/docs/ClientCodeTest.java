@@ -11,9 +11,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
@@ -27,15 +31,30 @@ import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.events.EventPosition;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.util.TestEffort;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.UnreliableNetwork;
 import org.kingcobra.bft.testing.UnreliableNetwork.Fault;
+import org.kingcobra.testing.ShareOfTries;
 
 /** The code of docs/how-to/test-client-code.md. {@link WrongClientCodeTest} overrides parts of it with typical bugs. */
+@Tag("scaled")
 class ClientCodeTest {
+    private final Properties before = (Properties) System.getProperties().clone();
+
+    @BeforeEach
+    void runThisBuildsShareOfSeeds() {
+        System.getProperties().putIfAbsent(TestEffort.EFFORT, Double.toString(ShareOfTries.of(100) / 100.0));
+    }
+
+    @AfterEach
+    void restoreProperties() {
+        System.setProperties(before);
+    }
+
     // guide
     public record Reserve(String order) implements Command<Done> {}
 

@@ -37,7 +37,6 @@ import org.kingcobra.sim.workload.StateMachineWorkload;
 
 class SimulationTest {
     @Tag("full")
-    @Tag("full")
     // simulation
     @SimTest(schedules = 50) // 50 groups of four in virtual time: crashes, partitions, bad disks, Byzantine replicas
     void everybodyReadsTheSameGuestbook(Sim sim) {
@@ -52,6 +51,7 @@ class SimulationTest {
         return FaultPlans.among(4).scenarios();
     }
 
+    @net.jqwik.api.Tag("heavy")
     // property
     @Property(tries = 20)
     void everybodyReadsTheSameGuestbook(@ForAll("scenarios") Scenario scenario) { // FaultPlans.among(4).scenarios()

@@ -161,6 +161,7 @@ class RecordCodecProperties {
     }
 
     @Property
+    @Tag("heavy")
     void hostileBytesAreRefusedUnlessTheyAreTheOneEncodingOfAValue(
             @ForAll("types") GeneratedType type, @ForAll Random random) {
         ByteString valid = type.codec().encode(type.value(random));

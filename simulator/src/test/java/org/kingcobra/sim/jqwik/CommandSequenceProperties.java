@@ -10,6 +10,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.kingcobra.sim.junit.Orders;
 
 /** jqwik runs the same sequences as {@code @SimTest}. */
@@ -20,6 +21,7 @@ class CommandSequenceProperties {
     }
 
     @Property(tries = 100)
+    @Tag("heavy")
     void aCorrectServicePasses(@ForAll("sequences") CommandSequence sequence) {
         sequence.check();
     }

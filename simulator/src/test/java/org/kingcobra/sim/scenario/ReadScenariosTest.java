@@ -8,6 +8,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behavior;
@@ -15,6 +16,7 @@ import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Attempts to make clients read stale or invented values. */
 class ReadScenariosTest {
@@ -25,8 +27,12 @@ class ReadScenariosTest {
 
     private static final int SEEDS = 10;
 
+    static List<String> lies() {
+return ShareOfTries.of(List.of("STALE", "FALSE_REPLIES", "EVASIVE_REPLIES"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"STALE", "FALSE_REPLIES", "EVASIVE_REPLIES"})
+@MethodSource("lies")
     @Attack("L18")
     @Tag("scaled")
     void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behavior) {

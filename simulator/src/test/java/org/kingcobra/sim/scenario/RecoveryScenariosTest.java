@@ -156,7 +156,7 @@ class RecoveryScenariosTest {
     @Attack("L16")
     @Tag("scaled")
     void aReplicaThatIsCutOffWhileTheLeaderChangesDoesNotStopTheGroup() {
-        for (int away = 1; away < 4; away++) {
+        for (int away = 1; away <= ShareOfTries.of(3); away++) {
             for (long at = 150_000; at < 260_000; at += 110_000 / TestCluster.seeds(11)) {
                 TestCluster cluster = TestCluster.of(at, 4)
                         .behaviors(0, Behavior.SILENT_LEADER)

@@ -165,8 +165,9 @@ class RestartScenariosTest {
 
     @Test
     @Attack("L20")
+    @Tag("scaled")
     void damageToTheStateOfOneReplicaIsNoticedAndRepairedAndNobodyIsConvicted() {
-        for (int replicaId = 0; replicaId < 4; replicaId++) {
+        for (int replicaId = 0; replicaId < ShareOfTries.of(4); replicaId++) {
             TestCluster cluster =
                     TestCluster.of(replicaId, 4).damage(replicaId, 5_000).survives();
             int other = (replicaId + 1) % 4;

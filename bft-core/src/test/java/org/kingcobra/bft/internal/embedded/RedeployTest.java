@@ -36,6 +36,7 @@ import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.testing.ShareOfTries;
 
 /** An application with an embedded group in a folder starts another release. */
 class RedeployTest {
@@ -76,7 +77,7 @@ class RedeployTest {
     }
 
     private static long balanceAfter(GroupOptions options, Mount release, ChargeFee... fees) {
-        try (ReplicaGroup group = Replicas.embedded(4, options, release);
+        try (ReplicaGroup group = Replicas.embedded(ShareOfTries.of(4), options, release);
                 Client client = group.client(APPLICATION)) {
             Stream.of(fees).forEach(fee -> client.submit(fee).join());
             return client.call(new Balance());
@@ -84,6 +85,7 @@ class RedeployTest {
     }
 
     @Test
+    @Tag("scaled")
     void afterACleanStopAChangedHandlerNeedsNoVersionAndChangesOnlyTheFuture() {
         assertEquals(80, balanceAfter(in("group"), release(20, false), new ChargeFee(1), new ChargeFee(0)));
         assertEquals(70, balanceAfter(in("group"), release(10, true), new ChargeFee(1), new ChargeFee(0)));

@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.fusion.HalfWidth;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Tests the advised half-width on generated series, in a channel of the fusion service. */
 class HalfWidthAdviceTest {
@@ -46,12 +48,13 @@ class HalfWidthAdviceTest {
     }
 
     @Test
+    @Tag("scaled")
     void theAdviceDoesNotCoverAFaultOfTheRecording() throws IOException {
         Recording healthy = thermometers();
-        for (Recording faulty : List.of(
+        for (Recording faulty : ShareOfTries.of(List.of(
                 healthy.withFault(2, 0, 400, (round, sensor) -> healthy.at(round, sensor) + 2),
                 healthy.withFault(2, 200, 40, (round, sensor) -> healthy.at(200, sensor)),
-                healthy.withFault(2, 60, 4, (round, sensor) -> 0))) {
+                healthy.withFault(2, 60, 4, (round, sensor) -> 0)))) {
             assertEquals(List.of(2), faulty.replay(faulty.advised(folder)).alarmed());
         }
     }

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Simulation;
@@ -15,6 +16,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Starts as on the network, under false announcements, lying founders and accidents with folders. */
 class StartsTest {
@@ -22,9 +24,10 @@ class StartsTest {
     private static final int GROUPS_MAX = 400;
 
     @Test
+    @Tag("scaled")
     void randomAccidentsBreakNoRuleOfTheStart() {
         Set<Mark> reached = EnumSet.noneOf(Mark.class);
-        for (long seed = 0; seed < GROUPS_LEAST || (seed < GROUPS_MAX && reached.size() < 3); seed++) {
+        for (long seed = 0; seed < ShareOfTries.of(GROUPS_LEAST) || (seed < GROUPS_MAX && reached.size() < 3); seed++) {
             assertEquals(
                     Optional.empty(),
                     FolderAccidents.run(RandomStream.named(seed, "a"), OrderSettings.DEFAULT, reached::add),
