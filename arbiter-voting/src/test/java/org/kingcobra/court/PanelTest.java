@@ -117,6 +117,7 @@ class PanelTest {
 
     /** Source: Welinder, Branson, Belongie and Perona, NIPS 2010. Each of 39 people judged 108 pictures. */
     @Test
+    @Tag("full")
     void realJudgesErrTogetherSoLargePanelsGainLittle() throws IOException {
         Path file = Path.of("../../shared/data/votes-bluebirds.csv");
         Assumptions.assumeTrue(Files.exists(file), "skipped: the real votes are not at " + file);

@@ -36,7 +36,7 @@ class LivenessScenariosTest {
     @ParameterizedTest
     @MethodSource("uselessBehaviors")
     @Attack("L2")
-    @Tag("full")
+    @Tag("scaled")
     void aLeaderThatIsOfNoUseIsReplacedSoon(Behavior behavior) {
         int replaced = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
@@ -50,7 +50,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L2")
-    @Tag("scaled")
+    @Tag("full")
     void aRowOfUselessLeadersIsReplaced() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 7)
@@ -189,6 +189,7 @@ class LivenessScenariosTest {
     }
 
     @Test
+    @Tag("full")
     void aFloodingPeerIsPausedAndTheGroupGoesOn() {
         SimReport report = Simulation.run(
                 Scenario.parse(

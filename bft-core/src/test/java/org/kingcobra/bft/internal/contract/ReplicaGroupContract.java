@@ -136,6 +136,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
     }
 
     @Test
+    @Tag("full")
     void aCrashedFollowerLosesAndRepeatsNothing() {
         crashUnderLoad(replicas() - 1);
     }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,7 @@ class PaymentTableTest {
     }
 
     @Test
+    @Tag("full")
     void realRatingsAreEdges() throws IOException {
         Path ratings = Path.of("../../../shared/data/otc-ratings.csv");
         assumeTrue(Files.exists(ratings), "real data is not here: " + ratings);

@@ -28,6 +28,7 @@ class BehaviorTest {
 
     @ParameterizedTest
     @MethodSource("behaviors")
+    @Tag("full")
     void aGroupOfFourSurvivesAFollowerThatBehavesLikeThis(Behavior behavior) {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4).rough().behaviors(2, behavior).survives();

@@ -46,7 +46,7 @@ public class TwinsTest {
     }
 
     @Test
-    @Tag("scaled")
+    @Tag("full")
     void aSampleWithAThirdOfSevenIsSurvived() {
         sample(OF_SEVEN);
     }
