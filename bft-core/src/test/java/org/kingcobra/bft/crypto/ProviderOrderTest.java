@@ -62,7 +62,6 @@ class ProviderOrderTest {
     }
 
     @Test
-    @Tag("full")
     void anOlderKeyFileIsReadUnderAnotherProviderOrder() throws Exception {
         Path file = directory.resolve("alice.p12");
         KeyFiles.write(file, ALICE, PASSWORD);

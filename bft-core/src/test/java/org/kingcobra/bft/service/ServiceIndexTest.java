@@ -28,6 +28,7 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Indexes and migrations, from the first version on and across upgrades. */
 class ServiceIndexTest {
@@ -135,7 +136,7 @@ class ServiceIndexTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("scaled")
     void aLaterIndexIsBuiltInStepsWhileTheMapChangesAndTheReplicaRestarts() {
         upgrade((service, invoices) -> byAmount(service.since(2), invoices));
         readClockOnce();
@@ -145,7 +146,7 @@ class ServiceIndexTest {
         harness = harness.restoredCopy();
         settle();
         assertEquals(List.of(1L, 7L, MANY), call(new WithAmount(7)));
-        for (long amount = 8; amount < MANY; amount++) {
+        for (long amount = 8; amount < MANY; amount += MANY / ShareOfTries.of((int) MANY)) {
             assertEquals(List.of(amount), call(new WithAmount(amount)));
         }
         assertEquals(List.of(), call(new WithAmount(1)));

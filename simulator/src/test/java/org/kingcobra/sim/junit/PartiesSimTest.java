@@ -208,7 +208,6 @@ class PartiesSimTest {
     }
 
     @Test
-    @Tag("full")
     void aCheckFindsThatAnyPartyMayRead() {
         Sim sim = calm(2, 1);
         checked(sim, AnyParty::new, draw -> new Mine());

@@ -206,7 +206,6 @@ class ServiceSimTest {
     }
 
     @Test
-    @Tag("full")
     void anExceptionInAListenerFailsWithClassMessageAndStackUnlessItIsExpected() {
         Consumer<Definition> listening = service -> service.on(LeaseExpired.class, (expired, call) -> {
             throw new ArithmeticException("no refund");

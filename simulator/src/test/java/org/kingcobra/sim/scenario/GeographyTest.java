@@ -65,7 +65,6 @@ class GeographyTest {
     }
 
     @Test
-    @Tag("full")
     void aRunInAGeographyTakesLongerAndCanBeReplayed() {
         Scenario near = Scenario.builder().load(new ClientLoad(1, 2, 1, 0)).build();
         SimReport far = Simulation.run(near.in(Geography.parse("thin")));

@@ -131,7 +131,6 @@ class SensorWorkloadTest {
     }
 
     @Test
-    @Tag("full")
     void aFaultySensorThatIsAssumedHonestIsFound() {
         measure();
         assertTrue(

@@ -75,7 +75,6 @@ class ClockJumpTest {
     }
 
     @Test
-    @Tag("full")
     void aStartWithAClockAYearAheadLeavesNoTraceAndAWeekNeedsNoConsent(@TempDir Path folder) {
         assertEquals(START_MICROS, startAt(folder, START_MICROS, 0));
         assertEquals(START_MICROS, startAt(folder, START_MICROS + YEAR_MICROS, 0));

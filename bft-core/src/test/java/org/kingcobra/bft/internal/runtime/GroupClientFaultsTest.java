@@ -76,7 +76,6 @@ class GroupClientFaultsTest {
     }
 
     @Test
-    @Tag("full")
     void theFaultsOfOneReplicaAreBoundedAndDoNotCrowdOutThoseOfAnother() {
         int falseAnswers = FaultLog.FAULTS_OF_A_KIND_MAX + 1;
         for (int i = 1; i <= falseAnswers; i++) {

@@ -41,7 +41,6 @@ class HeapCheckTest {
     }
 
     @Test
-    @Tag("full")
     void aReplicaDoesNotStartWithAFarSmallerHeap(@TempDir Path folder) {
         GroupConfig config = GroupConfig.create(
                 folder,

@@ -84,7 +84,6 @@ class TopicSubscriptionTest {
     }
 
     @Test
-    @Tag("full")
     void withOneReplicaDownAndOneFarBehindTheFirstEventIsStillFound() {
         group.eventBytesMax = 1 << 20;
         int lead = 1_000; // more than there is room for

@@ -88,7 +88,6 @@ class DevicesTest {
     }
 
     @Test
-    @Tag("full")
     void threeMakesFuseInOneChannelAndTheSilentSensorIsNamed() {
         List<String> own = List.of("hall/b=tele/boiler#/DS-1/T", "hall/c=tele/boiler#/DS-2/T", "hall/d=shellies/ht/t");
         BridgeRig rig = new BridgeRig(
