@@ -18,7 +18,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.docs.QuickstartIT.Guestbook;
+import org.kingcobra.docs.QuickstartTest.Guestbook;
 import org.kingcobra.shop.Inventory;
 import org.kingcobra.shop.Inventory.Restock;
 import org.kingcobra.sim.Simulation;

@@ -137,29 +137,6 @@ class RemoteClientIT {
         }
     }
 
-    /** The reader's file is wrong: its address of replica 1 leads to replica 0. */
-    @Test
-    @Tag("smoke")
-    void readsAndEventsShowWhatAnotherClientHasCompleted() {
-        Client writer = group.client(Identities.generate());
-        Address alias = new Address(
-                "127.0.0.1", requireNonNull(group.config.addresses().get(0)).port());
-        Client reader = group.client(group.config.withAddress(1, alias), Identities.generate());
-        List<String> events = new CopyOnWriteArrayList<>();
-        var unused = reader.subscribe(
-                Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
-        List<String> written = List.of("first", "0123456789".repeat(60_000), "last");
-        for (String line : written) {
-            assertEquals(
-                    Long.toString(append(writer, line) + 1),
-                    reader.read(Chronicle.TAG, ByteString.EMPTY).text());
-        }
-        await(() -> events.equals(written));
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> append(writer, "x".repeat(group.config.rules().envelopeBytesMax())));
-    }
-
     @Test
     void aCallbackMayWaitForAnAnswerAndCloseItsClient() {
         Client client = group.client(Identities.generate());

@@ -31,8 +31,7 @@ import org.kingcobra.shop.Inventory.Restock;
 import org.kingcobra.shop.Inventory.Stock;
 import org.kingcobra.shop.Inventory.StockOf;
 
-@Tag("smoke")
-class QuickstartIT {
+class QuickstartTest {
     private static final Path README = Path.of("../../README.md");
     private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
@@ -124,7 +123,7 @@ class QuickstartIT {
     }
 
     private static void assertShown(String part, String document) throws IOException {
-        List<String> tested = Files.readAllLines(Path.of("src/test/java/org/kingcobra/docs/QuickstartIT.java")).stream()
+        List<String> tested = Files.readAllLines(Path.of("src/test/java/org/kingcobra/docs/QuickstartTest.java")).stream()
                 .dropWhile(line -> !line.equals("    // " + part))
                 .skip(1)
                 .takeWhile(line -> !line.equals("    // end"))

@@ -23,9 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.testing.ShareOfTries;
 
 /** Each program in {@code docs/examples} is short, uses the public API alone, and prints the output in its comments. */
-@Tag("smoke")
 @Tag("scaled")
-class ExamplesIT {
+class ExamplesTest {
     private static final Pattern PRINTS = Pattern.compile("// prints: (.*)");
 
     static List<Path> examples() throws IOException {
@@ -57,7 +56,7 @@ class ExamplesIT {
         PrintStream standard = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {classes.toUri().toURL()}, ExamplesIT.class.getClassLoader())) {
+                new URLClassLoader(new URL[] {classes.toUri().toURL()}, ExamplesTest.class.getClassLoader())) {
             System.setOut(new PrintStream(printed, true, UTF_8));
             loader.loadClass(name).getMethod("main", String[].class).invoke(null, (Object) new String[0]);
         } finally {

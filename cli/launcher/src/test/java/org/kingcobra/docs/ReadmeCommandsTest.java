@@ -17,8 +17,7 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.launcher.Launcher;
 
 /** Runs the commands in the README of {@code docs/examples}. */
-@Tag("smoke")
-class ReadmeCommandsIT {
+class ReadmeCommandsTest {
     private static final String PROMPT = "    ./kingcobra ";
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path PAGE = ROOT.resolve("docs/examples/README.md");

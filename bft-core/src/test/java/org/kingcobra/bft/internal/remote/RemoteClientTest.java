@@ -1,0 +1,89 @@
+package org.kingcobra.bft.internal.remote;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.contract.ContractSupport;
+import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
+
+/** A client over sockets, where replica 3 speaks the oldest format. {@link RemoteClientIT} has the rest of the contract. */
+class RemoteClientTest {
+    private ChronicleGroup group;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws InterruptedException {
+        group = new ChronicleGroup(folder, 4);
+        ReplicaServer oldest = group.join(
+                3, ChronicleGroup.options(3).withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.V1)));
+        group.start(0, 1, 2);
+        assertTrue(oldest.awaitReady(LoopbackGroup.WAIT));
+    }
+
+    @AfterEach
+    void close() {
+        group.close();
+    }
+
+    /** The reader's file is wrong: its address of replica 1 leads to replica 0. */
+    @Test
+    void readsAndEventsShowWhatAnotherClientHasCompleted() {
+        Client writer = group.client(Identities.generate());
+        Address alias = new Address(
+                "127.0.0.1", requireNonNull(group.config.addresses().get(0)).port());
+        Client reader = group.client(group.config.withAddress(1, alias), Identities.generate());
+        List<String> events = new CopyOnWriteArrayList<>();
+        var unused = reader.subscribe(
+                Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
+        List<String> written = List.of("first", "0123456789".repeat(60_000), "last");
+        for (String line : written) {
+            assertEquals(
+                    Long.toString(append(writer, line) + 1),
+                    reader.read(Chronicle.TAG, ByteString.EMPTY).text());
+        }
+        await(() -> events.equals(written));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> append(writer, "x".repeat(group.config.rules().envelopeBytesMax())));
+    }
+}
