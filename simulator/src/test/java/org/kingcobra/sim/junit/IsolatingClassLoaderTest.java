@@ -52,19 +52,8 @@ import org.kingcobra.sim.random.RandomStream;
 
 /** Simulation tests as JUnit runs them: anything that differs between processes differs between replicas. */
 @Tag("full")
-class IsolatingClassLoaderTest {
-    @TempDir
-    private Path folder;
-
-    @BeforeEach
-    void writePagesThere() {
-        System.setProperty(ReportPage.FOLDER_PROPERTY, folder.toString());
-    }
-
-    @AfterEach
-    void writePagesWhereBuildsDo() {
-        System.clearProperty(ReportPage.FOLDER_PROPERTY);
-    }
+class IsolatingClassLoaderTest extends ReportFixture {
+    
 
     /** The messages of the failures; empty if all tests passed. */
     private static String failures(DiscoverySelector selector, int tests) {

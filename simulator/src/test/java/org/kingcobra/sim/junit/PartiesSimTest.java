@@ -38,7 +38,7 @@ import org.kingcobra.sim.service.ServiceSim;
 import org.kingcobra.sim.workload.Workload;
 
 /** Simulation tests of a service for parties: a register of licences, which the parties grant together. */
-class PartiesSimTest {
+class PartiesSimTest extends ReportFixture {
     record Licence(long id, String holder) {}
 
     record Grant(String holder) implements Command<Licence> {}
@@ -120,18 +120,7 @@ class PartiesSimTest {
     private static final String CALM =
             "v2:4:1:test:1.1.16.1048576.1024.200000.100000.1000000:1.10.1.50000:600000:within:";
 
-    @TempDir
-    private Path folder;
-
-    @BeforeEach
-    void writePagesThere() {
-        System.setProperty(ReportPage.FOLDER_PROPERTY, folder.toString());
-    }
-
-    @AfterEach
-    void writePagesWhereBuildsDo() {
-        System.clearProperty(ReportPage.FOLDER_PROPERTY);
-    }
+    
 
     private static void onlyTheHolderAssigns(Call<Assign, Licence> call) {
         Optional<Licence> before =
@@ -383,19 +372,5 @@ class PartiesSimTest {
 
     private static Sim calm(int clients, int requestsEach) {
         return new Sim().noFaults().clients(clients, requestsEach);
-    }
-
-    private static List<String> run(Sim sim) {
-        return new SimRuns(sim, Optional.empty(), new Settings(1), new ReportPage("page"), 0).run();
-    }
-
-    private static String failure(Sim sim) {
-        return String.valueOf(assertThrows(AssertionError.class, () -> run(sim)).getMessage());
-    }
-
-    private static void assertHas(String text, String... parts) {
-        for (String part : parts) {
-            assertTrue(text.contains(part), () -> "expected '" + part + "' in " + text);
-        }
     }
 }

@@ -41,14 +41,13 @@ import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.scenario.Scenario;
 
 /** Command sequences find ordinary bugs, shrink them, and print Java that fails in the same way. */
-class SequenceStageTest {
+class SequenceStageTest extends ReportFixture {
     private static final Settings SEQUENCES = new Settings(200, 0, "", "");
     private static final Settings EXAMPLES_ONLY = new Settings(0, 0, "", "");
 
     record Store(Everything value, String text) implements Command<Long> {}
 
-    @TempDir
-    private Path folder;
+    
 
     /** Each simulated process gets a copy of this field. */
     private String bugName = Bug.NONE.name();
@@ -298,11 +297,5 @@ assertHas(report.replaceAll(" // .*", ""), """
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options), report);
         Class<?> type = MethodHandles.lookup().defineClass(Files.readAllBytes(folder.resolve(name + ".class")));
         return (Consumer<Sim>) type.getDeclaredConstructor().newInstance();
-    }
-
-    private static void assertHas(String text, String... parts) {
-        for (String part : parts) {
-            assertTrue(text.contains(part), () -> "expected '" + part + "' in " + text);
-        }
     }
 }

@@ -36,7 +36,7 @@ import org.kingcobra.sim.service.Draw;
 import org.kingcobra.sim.service.ServiceSim;
 
 /** Simulation tests of good and of broken typed services. */
-class ServiceSimTest {
+class ServiceSimTest extends ReportFixture {
     record Grant(ClientId to, long coins) implements Command<Long> {}
 
     record Pay(long coins) implements Command<Long> {}
@@ -110,18 +110,7 @@ class ServiceSimTest {
     private static final int COINS = 7;
     private static final Rent FOR_A_YEAR = new Rent(Duration.ofDays(365));
 
-    @TempDir
-    private Path folder;
-
-    @BeforeEach
-    void writePagesThere() {
-        System.setProperty(ReportPage.FOLDER_PROPERTY, folder.toString());
-    }
-
-    @AfterEach
-    void writePagesWhereBuildsDo() {
-        System.clearProperty(ReportPage.FOLDER_PROPERTY);
-    }
+    
 
     private static ServiceSim<Lockers> lockers(Sim sim, Consumer<Definition> more, Function<Draw, ?> generator) {
         Function<Definition, Lockers> factory = service -> {
@@ -314,19 +303,5 @@ class ServiceSimTest {
 
     private static Sim small() {
         return new Sim().noFaults().clients(1, 10);
-    }
-
-    private static List<String> run(Sim sim) {
-        return new SimRuns(sim, Optional.empty(), new Settings(1), new ReportPage("page"), 0).run();
-    }
-
-    private static String failure(Sim sim) {
-        return String.valueOf(assertThrows(AssertionError.class, () -> run(sim)).getMessage());
-    }
-
-    private static void assertHas(String text, String... parts) {
-        for (String part : parts) {
-            assertTrue(text.contains(part), () -> "expected '" + part + "' in " + text);
-        }
     }
 }

@@ -41,21 +41,10 @@ import org.kingcobra.testing.ShareOfTries;
 
 /** The outcomes of tests of good and of broken services. */
 @Tag("scaled")
-class SimRunsTest {
+class SimRunsTest extends ReportFixture {
     private static final int SHRINKING_RUNS = 12;
 
-    @TempDir
-    private Path folder;
-
-    @BeforeEach
-    void writePagesThere() {
-        System.setProperty(ReportPage.FOLDER_PROPERTY, folder.toString());
-    }
-
-    @AfterEach
-    void writePagesWhereBuildsDo() {
-        System.clearProperty(ReportPage.FOLDER_PROPERTY);
-    }
+    
 
     @SimTest(schedules = 1)
     void aGoodServicePassesOneSchedule(Sim sim) {
