@@ -67,12 +67,12 @@ final class CourtFixture {
     private static final long START_MICROS = 1_800_000_000_000_000L;
 
     /** Deriving a key takes longer than executing a command. */
-private static final Map<String, Identity> IDENTITIES = new ConcurrentHashMap<>();
+    private static final Map<String, Identity> IDENTITIES = new ConcurrentHashMap<>();
 
-private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.defaults(key("authority"), 1_000_000_000));
-private static final Mount MARKET = MarketService.mount(key("authority"));
+    private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.defaults(key("authority"), 1_000_000_000));
+    private static final Mount MARKET = MarketService.mount(key("authority"));
 
-final ServiceHarness harness;
+    final ServiceHarness harness;
     final Client authority;
     final List<Verdict> verdicts = new ArrayList<>();
 
@@ -129,10 +129,10 @@ final ServiceHarness harness;
     }
 
     private static Identity identity(String name) {
-return IDENTITIES.computeIfAbsent(name, ServiceHarness::identity);
-}
+        return IDENTITIES.computeIfAbsent(name, ServiceHarness::identity);
+    }
 
-static ClientId key(String name) {
+    static ClientId key(String name) {
         return identity(name).id();
     }
 

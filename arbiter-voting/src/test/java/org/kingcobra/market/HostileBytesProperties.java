@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -13,13 +14,13 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import net.jqwik.api.lifecycle.BeforeTry;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The market answers any bytes, and a refusal changes no state. The harness rethrows, so a market that throws fails.
@@ -29,9 +30,7 @@ class HostileBytesProperties {
             List.copyOf(GoldenCommands.all().values());
 
     private MarketBench bench = MarketBench.withSally();
-private final Object before = bench.roots();
-
-    
+    private final Map<String, Digest> before = bench.roots();
 
     @Property(tries = 300)
     void anyBytesAreAnsweredWithAStatusThatHasAName(@ForAll byte[] payload) {
@@ -48,8 +47,8 @@ private final Object before = bench.roots();
 
     private void answered(ByteString payload) {
         if (!bench.roots().equals(before)) { // Most tries change nothing, and a new market is expensive.
-bench = MarketBench.withSally();
-}
+            bench = MarketBench.withSally();
+        }
         Reply reply = bench.harness.execute(MarketBench.BELLA, NamedRequest.TAG, payload);
         Status status = Statuses.of(reply);
         Statistics.collect(status.name());
@@ -57,7 +56,7 @@ bench = MarketBench.withSally();
         assertEquals(status == CoreStatus.DONE, reply.effective(), "nothing here ends otherwise than done or refused");
         if (!reply.effective()) {
             assertEquals(before, bench.roots());
-}
+        }
         if (status == CoreStatus.MALFORMED_COMMAND) {
             assertTrue(reply.explanation().matches("(?s)(expected|the request is not a valid) .*"), reply::text);
             assertFalse(reply.explanation().contains("%s"), reply::text);

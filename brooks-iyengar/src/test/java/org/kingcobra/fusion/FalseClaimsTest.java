@@ -2,7 +2,6 @@ package org.kingcobra.fusion;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.fusion.Estimator.BI_MIDPOINT;
 import static org.kingcobra.fusion.Notation.disjoint;

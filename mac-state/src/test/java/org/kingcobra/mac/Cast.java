@@ -27,7 +27,7 @@ final class Cast {
 
     private static final Mount LEDGER = Ledger.mount(CONFIGURATION);
 
-final ServiceHarness harness;
+    final ServiceHarness harness;
 
     Cast(ServiceHarness harness) {
         this.harness = harness;

@@ -223,9 +223,14 @@ class TransferTest {
     void hopsTooFarBackAreNotFollowed() {
         int hops = TransferRule.LOOKED_BACK_MAX + 1;
         for (int first = 0; first < hops; first += 200) {
-cast.harness.advanceTo((1 + first / 200) * Cast.CONFIGURATION.budget().periodMicros());
-cast.done(ALICE, LedgerCommands.transfer(IntStream.range(first, Math.min(first + 200, hops)).mapToObj(hop -> spend(1, hop, ALICE)).toList()));
-}
+            cast.harness.advanceTo(
+                    (1 + first / 200) * Cast.CONFIGURATION.budget().periodMicros());
+            cast.done(
+                    ALICE,
+                    LedgerCommands.transfer(IntStream.range(first, Math.min(first + 200, hops))
+                            .mapToObj(hop -> spend(1, hop, ALICE))
+                            .toList()));
+        }
         cast.refused(LedgerStatus.HOP_TOO_LONG_AGO, BOB, LedgerCommands.transfer(List.of(spend(1, 0, CAROL))));
         cast.refused(LedgerStatus.NOT_THE_OWNER, BOB, LedgerCommands.transfer(List.of(spend(1, 1, CAROL))));
         Reply many = cast.does(BOB, LedgerCommands.transferBatch(Collections.nCopies(1_000, spend(1, 1, CAROL))));

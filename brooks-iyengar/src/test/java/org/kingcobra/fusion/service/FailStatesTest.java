@@ -20,7 +20,6 @@ import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
-import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.SensorFault;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;

@@ -44,9 +44,9 @@ final class FusionRig {
     static final ReadingLimits LIMITS = new ReadingLimits(-1_000, 1_000, 0, 400);
 
     /** Deriving a key takes longer than executing a command. */
-private static final Map<String, Identity> SENSORS = new ConcurrentHashMap<>();
+    private static final Map<String, Identity> SENSORS = new ConcurrentHashMap<>();
 
-final List<SensorAccused> accused;
+    final List<SensorAccused> accused;
     final ServiceHarness harness;
     private FusionConfig config;
 

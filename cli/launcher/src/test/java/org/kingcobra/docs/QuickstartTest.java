@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
@@ -123,12 +122,13 @@ class QuickstartTest {
     }
 
     private static void assertShown(String part, String document) throws IOException {
-        List<String> tested = Files.readAllLines(Path.of("src/test/java/org/kingcobra/docs/QuickstartTest.java")).stream()
-                .dropWhile(line -> !line.equals("    // " + part))
-                .skip(1)
-                .takeWhile(line -> !line.equals("    // end"))
-                .map(line -> line.replaceFirst("^    ", ""))
-                .toList();
+        List<String> tested =
+                Files.readAllLines(Path.of("src/test/java/org/kingcobra/docs/QuickstartTest.java")).stream()
+                        .dropWhile(line -> !line.equals("    // " + part))
+                        .skip(1)
+                        .takeWhile(line -> !line.equals("    // end"))
+                        .map(line -> line.replaceFirst("^    ", ""))
+                        .toList();
         assertTrue(tested.size() > 1, part);
         assertTrue(Collections.indexOfSubList(Files.readAllLines(Path.of(document)), tested) >= 0, part);
     }

@@ -31,12 +31,10 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
@@ -47,13 +45,11 @@ import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.sim.Counting;
-import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Simulation tests as JUnit runs them: anything that differs between processes differs between replicas. */
 @Tag("full")
 class IsolatingClassLoaderTest extends ReportFixture {
-    
 
     /** The messages of the failures; empty if all tests passed. */
     private static String failures(DiscoverySelector selector, int tests) {

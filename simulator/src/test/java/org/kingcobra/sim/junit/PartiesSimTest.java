@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,11 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Requester;
@@ -119,8 +115,6 @@ class PartiesSimTest extends ReportFixture {
     /** One client sends ten commands, one at a time. The faults follow. */
     private static final String CALM =
             "v2:4:1:test:1.1.16.1048576.1024.200000.100000.1000000:1.10.1.50000:600000:within:";
-
-    
 
     private static void onlyTheHolderAssigns(Call<Assign, Licence> call) {
         Optional<Licence> before =

@@ -27,7 +27,6 @@ import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Command;
@@ -46,8 +45,6 @@ class SequenceStageTest extends ReportFixture {
     private static final Settings EXAMPLES_ONLY = new Settings(0, 0, "", "");
 
     record Store(Everything value, String text) implements Command<Long> {}
-
-    
 
     /** Each simulated process gets a copy of this field. */
     private String bugName = Bug.NONE.name();
@@ -108,10 +105,10 @@ class SequenceStageTest extends ReportFixture {
     @Test
     void aReportShowsOnlyTheNeededCommandsAndItsReplayStringRepeatsIt() throws NoSuchMethodException {
         String report = report(Bug.REFUNDS_TWICE);
-String replay = report.substring(report.lastIndexOf("sequence:"), report.lastIndexOf('"'));
+        String replay = report.substring(report.lastIndexOf("sequence:"), report.lastIndexOf('"'));
 
-assertEquals(report, failure(runs(Bug.REFUNDS_TWICE, new Settings(1, replay), sim -> {})));
-assertHas(report.replaceAll(" // .*", ""), """
+        assertEquals(report, failure(runs(Bug.REFUNDS_TWICE, new Settings(1, replay), sim -> {})));
+        assertHas(report.replaceAll(" // .*", ""), """
                 sim.example(/* clients= */ 1, harness -> {
                     var order1 = harness.client("client 0").call(new Orders.Open("a", 1));
                     harness.client("client 0").submit(new Orders.Pay(order1.id()));

@@ -2,12 +2,10 @@ package org.kingcobra.sim.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -17,11 +15,8 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
@@ -30,7 +25,6 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.service.Draw;
 import org.kingcobra.sim.service.ServiceSim;
@@ -109,8 +103,6 @@ class ServiceSimTest extends ReportFixture {
 
     private static final int COINS = 7;
     private static final Rent FOR_A_YEAR = new Rent(Duration.ofDays(365));
-
-    
 
     private static ServiceSim<Lockers> lockers(Sim sim, Consumer<Definition> more, Function<Draw, ?> generator) {
         Function<Definition, Lockers> factory = service -> {

@@ -10,17 +10,12 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.Ordered;
@@ -43,8 +38,6 @@ import org.kingcobra.testing.ShareOfTries;
 @Tag("scaled")
 class SimRunsTest extends ReportFixture {
     private static final int SHRINKING_RUNS = 12;
-
-    
 
     @SimTest(schedules = 1)
     void aGoodServicePassesOneSchedule(Sim sim) {
@@ -124,8 +117,8 @@ class SimRunsTest extends ReportFixture {
         assertTrue(message.contains("is the first to differ"), message);
         assertTrue(message.contains("neither replica is to blame"), message);
         assertFalse(message.contains("no-false-accusation"), message);
-assertIsAFewLinesAndAPage(message.lines().toList());
-assertReplaysAndPassesWhenFixed(message.lines().toList());
+        assertIsAFewLinesAndAPage(message.lines().toList());
+        assertReplaysAndPassesWhenFixed(message.lines().toList());
     }
 
     @Test
@@ -158,7 +151,6 @@ assertReplaysAndPassesWhenFixed(message.lines().toList());
         assertTrue(last.startsWith("timeline: " + folder), lines::toString);
         String page = Files.readString(Path.of(last.substring("timeline: ".length())));
         assertTrue(page.contains("class=\"violated\"") && page.contains("<tr class=\"violates\">"), page);
-        
     }
 
     private static void assertReplaysAndPassesWhenFixed(List<String> lines) {
@@ -171,7 +163,13 @@ assertReplaysAndPassesWhenFixed(message.lines().toList());
         Sim broken = new Sim().stateMachine(ClockReader::new, SimRunsTest::add);
         AssertionError again = assertThrows(
                 AssertionError.class,
-                () -> new SimRuns(broken, Optional.empty(), new Settings(1, replay), page, ShareOfTries.of(SHRINKING_RUNS)).run());
+                () -> new SimRuns(
+                                broken,
+                                Optional.empty(),
+                                new Settings(1, replay),
+                                page,
+                                ShareOfTries.of(SHRINKING_RUNS))
+                        .run());
         assertTrue(String.valueOf(again.getMessage()).startsWith("the schedule that was replayed violates "));
         Sim fixed = new Sim().stateMachine(Counting::new, SimRunsTest::add);
         new SimRuns(fixed, Optional.empty(), new Settings(1, replay), page, ShareOfTries.of(SHRINKING_RUNS)).run();

@@ -159,7 +159,9 @@ class AgreementScenariosTest {
     @Tag("scaled")
     void aNewLeaderThatShowsEachPeerOtherStopDatasDividesNobody() {
         int withDifferentSyncs = 0;
-        for (int seed = 0; seed < TestCluster.seeds(10) || (withDifferentSyncs < ShareOfTries.of(3) && seed < 10); seed++) {
+        for (int seed = 0;
+                seed < TestCluster.seeds(10) || (withDifferentSyncs < ShareOfTries.of(3) && seed < 10);
+                seed++) {
             TreeSet<Digest> syncs = new TreeSet<>();
             TestCluster cluster = TestCluster.of(seed, 4)
                     .behaviors(1, Behavior.FALSE_SYNC, Behavior.EQUIVOCATOR)
@@ -173,7 +175,9 @@ class AgreementScenariosTest {
                                     && syncs.add(sync.vote().digest()));
             withDifferentSyncs += syncs.size() > 1 ? 1 : 0;
         }
-        assertTrue(withDifferentSyncs >= ShareOfTries.of(3), "in " + withDifferentSyncs + " runs peers were shown different SYNCs");
+        assertTrue(
+                withDifferentSyncs >= ShareOfTries.of(3),
+                "in " + withDifferentSyncs + " runs peers were shown different SYNCs");
     }
 
     @Test

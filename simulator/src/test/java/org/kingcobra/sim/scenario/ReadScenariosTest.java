@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.group.SimRun;
@@ -28,11 +27,11 @@ class ReadScenariosTest {
     private static final int SEEDS = 10;
 
     static List<String> lies() {
-return ShareOfTries.of(List.of("STALE", "FALSE_REPLIES", "EVASIVE_REPLIES"));
+        return ShareOfTries.of(List.of("STALE", "FALSE_REPLIES", "EVASIVE_REPLIES"));
     }
 
     @ParameterizedTest
-@MethodSource("lies")
+    @MethodSource("lies")
     @Attack("L18")
     @Tag("scaled")
     void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behavior) {

@@ -102,10 +102,13 @@ abstract class FaultyReplicaContract extends ContractSupport {
 
     private static void assertIsNamed(ContractGroup contract, int faulty, String falsehood) {
         try (Client client = contract.client()) {
-            Awaitility.await(falsehood).pollInterval(Duration.ofMillis(5)).atMost(ContractGroup.TIMEOUT).until(() -> {
-                client.execute(Chronicle.TAG, Chronicle.line("truth"));
-                return !client.faults().isEmpty();
-            });
+            Awaitility.await(falsehood)
+                    .pollInterval(Duration.ofMillis(5))
+                    .atMost(ContractGroup.TIMEOUT)
+                    .until(() -> {
+                        client.execute(Chronicle.TAG, Chronicle.line("truth"));
+                        return !client.faults().isEmpty();
+                    });
             assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), falsehood);
         }
     }

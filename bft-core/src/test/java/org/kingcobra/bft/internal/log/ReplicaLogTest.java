@@ -24,7 +24,6 @@ import org.kingcobra.bft.internal.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
-import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 class ReplicaLogTest extends LogScene {

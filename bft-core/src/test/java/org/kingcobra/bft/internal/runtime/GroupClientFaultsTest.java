@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Identities;

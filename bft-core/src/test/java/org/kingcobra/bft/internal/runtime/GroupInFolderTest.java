@@ -40,10 +40,10 @@ class GroupInFolderTest {
     Path folder;
 
     private ContractGroup startOne() {
-return new ContractGroup(1, GroupOptions.in(folder));
-}
+        return new ContractGroup(1, GroupOptions.in(folder));
+    }
 
-private ContractGroup start() {
+    private ContractGroup start() {
         return new ContractGroup(4, GroupOptions.in(folder));
     }
 

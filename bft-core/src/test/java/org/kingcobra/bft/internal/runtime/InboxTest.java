@@ -93,7 +93,7 @@ class InboxTest {
 
             replica.budgets().executed(keys, 0, Long.MAX_VALUE / 1_024); // No bucket fills before this time.
             replica.budgets().charge(keys.get(2), 120 << 20, 0, 0); // The rest pays for four frames.
-Message unasked = new Message.FoundBatch(1, Batch.of(List.of(ByteString.copyFrom(new byte[1 << 20]))));
+            Message unasked = new Message.FoundBatch(1, Batch.of(List.of(ByteString.copyFrom(new byte[1 << 20]))));
             assertFalse(isPausedAfter(replica, 2, unasked));
             assertTrue(IntStream.range(0, 5).anyMatch(again -> isPausedAfter(replica, 2, unasked)));
             assertFalse(isPausedAfter(replica, 3, new Message.Ping(0)));

@@ -18,10 +18,10 @@ import org.kingcobra.sim.scenario.Scenario;
 class CoreRunTest {
     private static SimReport clean(long seed) {
         return clean(Simulation.generate(seed, 4, CoreWorkload.NAME));
-}
+    }
 
-private static SimReport clean(Scenario scenario) {
-SimReport report = Simulation.run(scenario);
+    private static SimReport clean(Scenario scenario) {
+        SimReport report = Simulation.run(scenario);
         assertEquals(List.of(), report.violations(), () -> "kingcobra sim replay '" + report.scenario() + "'");
         return report;
     }
@@ -29,7 +29,7 @@ SimReport report = Simulation.run(scenario);
     @Test
     void aReplayStringRepeatsItsSchedule() {
         Scenario generated = Simulation.generate(1, 4, CoreWorkload.NAME);
-SimReport first = clean(generated.with(generated.load().withOperations(30)));
+        SimReport first = clean(generated.with(generated.load().withOperations(30)));
 
         assertEquals(
                 first.trace(),

@@ -14,11 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
@@ -32,9 +30,7 @@ class SimGroupTest {
     /** It is more than two snapshots and the records after them, and less than all writes together. */
     private static final long DISK_BYTES = 60_000;
 
-    
     private static final long HOUR_MICROS = 3_600_000_000L;
-    
 
     static List<Integer> sizes() {
         return ShareOfTries.of(List.of(4, 1, 5, 6, 7, 10));
