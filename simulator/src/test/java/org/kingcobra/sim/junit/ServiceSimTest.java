@@ -187,6 +187,7 @@ class ServiceSimTest extends ReportFixture {
     }
 
     @Test
+    @Tag("full")
     void anExceptionInAListenerFailsWithClassMessageAndStackUnlessItIsExpected() {
         Consumer<Definition> listening = service -> service.on(LeaseExpired.class, (expired, call) -> {
             throw new ArithmeticException("no refund");

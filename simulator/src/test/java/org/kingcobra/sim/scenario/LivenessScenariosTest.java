@@ -85,7 +85,7 @@ class LivenessScenariosTest {
                 .withTimersMicros(200_000, 50_000, 500_000);
         TestCluster cluster = new TestCluster(1, TestCluster.Size.of(4), small);
         AtomicInteger mostPending = new AtomicInteger();
-        for (int number = 1; number <= 120; number++) {
+        for (int number = 1; number <= 200; number++) {
             long operation = number;
             cluster.at(20L * number, () -> {
                 cluster.rogues().request(0, cluster.rogues().envelope(3, operation, "flood " + operation));

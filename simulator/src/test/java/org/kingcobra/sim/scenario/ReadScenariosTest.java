@@ -26,12 +26,12 @@ class ReadScenariosTest {
 
     private static final int SEEDS = 10;
 
-    static List<String> lies() {
+    static List<String> behaviors() {
         return ShareOfTries.of(List.of("STALE", "FALSE_REPLIES", "EVASIVE_REPLIES"));
     }
 
     @ParameterizedTest
-    @MethodSource("lies")
+    @MethodSource("behaviors")
     @Attack("L18")
     @Tag("scaled")
     void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behavior) {

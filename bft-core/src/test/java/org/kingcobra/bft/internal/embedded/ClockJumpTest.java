@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupOptions;
@@ -74,6 +75,7 @@ class ClockJumpTest {
     }
 
     @Test
+    @Tag("full")
     void aStartWithAClockAYearAheadLeavesNoTraceAndAWeekNeedsNoConsent(@TempDir Path folder) {
         assertEquals(START_MICROS, startAt(folder, START_MICROS, 0));
         assertEquals(START_MICROS, startAt(folder, START_MICROS + YEAR_MICROS, 0));

@@ -15,7 +15,6 @@ import org.kingcobra.bft.model.Digest;
 class ScrubScheduleTest {
     private static final long START = 1_800_000_000;
     private static final int HOUR = 3_600;
-    private static final int DAY = 24 * HOUR;
 
     private final Set<Digest> seen = new HashSet<>();
     private ScrubSchedule schedule = new ScrubSchedule();
@@ -51,7 +50,7 @@ class ScrubScheduleTest {
     @Test
     void aHugeStateIsReadWithinADayAndInSmallSteps() {
         List<Digest> pages = Collections.nCopies(400_000, Digest.ZERO);
-        IntSummaryStatistics reads = run((1 << 16) - 10, 2 * 3_600, pages);
+        IntSummaryStatistics reads = run((1 << 16) - 10, 2 * HOUR, pages);
         assertEquals(pages.size(), reads.getSum());
         assertEquals(64, reads.getMax());
     }

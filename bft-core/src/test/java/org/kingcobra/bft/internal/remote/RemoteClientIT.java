@@ -28,16 +28,13 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractSupport;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.testing.FreeAddresses;
@@ -51,10 +48,7 @@ class RemoteClientIT {
     @BeforeAll
     void start(@TempDir Path folder) throws InterruptedException {
         group = new ChronicleGroup(folder, 4);
-        ReplicaServer oldest = group.join(
-                3, ChronicleGroup.options(3).withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.V1)));
-        group.start(0, 1, 2);
-        assertTrue(oldest.awaitReady(LoopbackGroup.WAIT));
+        RemoteClientTest.startInMixedFormats(group);
     }
 
     @AfterAll

@@ -31,6 +31,10 @@ class RemoteClientTest {
     @BeforeEach
     void start(@TempDir Path folder) throws InterruptedException {
         group = new ChronicleGroup(folder, 4);
+        startInMixedFormats(group);
+    }
+
+    static void startInMixedFormats(ChronicleGroup group) throws InterruptedException {
         ReplicaServer oldest = group.join(
                 3, ChronicleGroup.options(3).withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.V1)));
         group.start(0, 1, 2);

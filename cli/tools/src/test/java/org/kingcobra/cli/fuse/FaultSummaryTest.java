@@ -63,7 +63,7 @@ class FaultSummaryTest {
     void theSummaryCountsTheAlarmsThatAChannelRaises() throws IOException {
         Random random = new Random(1);
         Recording recording = new Recording(
-                300,
+                800,
                 5,
                 1,
                 (round, sensor) -> random.nextInt(8) == 0
