@@ -325,6 +325,25 @@ class IdempotencyServiceTest {
     }
 
     @Test
+    void anExpiredIdStaysTooOldWhenAnEarlierOneWithALongerRetentionExpires() {
+        set(IdempotencyService.RETENTION_SETTING, Duration.ofHours(2).toSeconds())
+                .orThrow();
+        counted("long");
+        group.advance(RETENTION);
+        set(IdempotencyService.RETENTION_SETTING, RETENTION.toSeconds()).orThrow();
+        ExecuteOnce later = new ExecuteOnce("short", 1, ByteString.EMPTY, "", group.agreedTimeMicros());
+        send(ALICE, later).reply().orThrow();
+        set(IdempotencyService.RETENTION_SETTING, Duration.ofDays(1).toSeconds())
+                .orThrow();
+        flood(40, ""); // A few ids would not age.
+        group.advance(Duration.ofHours(3));
+        flood(2, ""); // Each drops one cohort.
+
+        assertNotEquals("1", counted("long"));
+        assertRefused(IdempotencyStatus.ID_TOO_OLD, send(ALICE, later));
+    }
+
+    @Test
     void byDefaultAnIdHoldsForADayAtTheDocumentedRate() {
         Duration day = Duration.ofHours(24);
         long budgetBytes = ((long) GroupConfig.Rules.defaults().storedMebibytesMax() << 20) / 2;
