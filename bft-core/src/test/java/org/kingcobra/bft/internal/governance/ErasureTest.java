@@ -41,9 +41,18 @@ class ErasureTest {
     }
 
     @Test
-    @Tag("full")
     void anOldRequestIdLosesItsAnswerAndStillPreventsARepeat() {
-        List<String> old = IntStream.range(0, 300)
+        assertErasesOnlyOldAnswers(1);
+    }
+
+    @Test
+    @Tag("full")
+    void anErasureOfManyAnswersContinuesAfterAStateTransfer() {
+        assertErasesOnlyOldAnswers(300);
+    }
+
+    private void assertErasesOnlyOldAnswers(int count) {
+        List<String> old = IntStream.range(0, count)
                 .mapToObj(i -> i + "-ancient" + "x".repeat(10_000))
                 .toList();
         old.forEach(this::once);
