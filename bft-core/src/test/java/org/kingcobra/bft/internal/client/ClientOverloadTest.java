@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,8 +32,9 @@ class ClientOverloadTest {
     private static final Reply DONE = Reply.done("done");
     private static final Reply TOO_LATE = Reply.refused(CoreStatus.DEADLINE_EXCEEDED, "1970-01-01T00:00:09Z");
 
+    private final FakeClientIo io = new FakeClientIo();
     private final ClientCore<String> core = new ClientCore<>(
-            new FakeClientIo(),
+            io,
             new ClientCore.Settings(8, 1_024, 1 << 20, SECOND, TIMEOUT_MICROS, SECOND / 8, false, false),
             ALICE,
             0,
@@ -114,6 +116,57 @@ class ClientOverloadTest {
         core.tick(TIMEOUT_MICROS);
         assertEquals(100, all(ClientEffect.Withdrawn.class).size());
         assertEquals(List.of(), sent());
+    }
+
+    @Test
+    void closingEndsTheWaitOfEveryCommandAndReadWhetherItWasSentOrHeldBack() {
+        List<String> callers = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            call("writer " + i);
+            core.read(OPERATION, "reader " + i, TIMEOUT_MICROS, 0);
+            callers.addAll(List.of("writer " + i, "reader " + i));
+        }
+        assertTrue(sent().size() < 20 && all(ClientEffect.SendRead.class).size() < 4 * 20);
+
+        assertEquals(
+                callers.stream().sorted().toList(),
+                core.withdrawAll().stream()
+                        .map(ClientEffect.Withdrawn::caller)
+                        .sorted()
+                        .toList());
+        assertEquals(List.of(), core.withdrawAll());
+    }
+
+    @Test
+    void aReadThatIsHeldBackEndsAtItsOwnDeadline() {
+        for (int i = 0; i < 20; i++) {
+            core.read(OPERATION, "reader " + i, TIMEOUT_MICROS, 0);
+        }
+        long deadlineMicros = SECOND / 100;
+        core.read(OPERATION, "hurried", deadlineMicros, 0);
+
+        assertEquals(deadlineMicros, core.nextWakeMicros());
+        core.tick(deadlineMicros);
+        assertEquals(
+                List.of(new ClientEffect.Withdrawn<>("hurried", Optional.empty(), false)),
+                all(ClientEffect.Withdrawn.class));
+    }
+
+    @Test
+    void aNewConfigurationOrdersTheOpenReadsAndBeginsThoseThatWereHeldBack() {
+        for (int i = 0; i < 5; i++) {
+            core.read(OPERATION, "reader " + i, TIMEOUT_MICROS, 0);
+        }
+        assertEquals(4 * 4, all(ClientEffect.SendRead.class).size());
+
+        io.configuration = io.configuration.without(3);
+        core.tick(0);
+        core.flush(0);
+
+        assertEquals(
+                List.of(4),
+                sent().stream().map(envelope -> envelope.operations().size()).toList());
+        assertEquals(4 * 4 + 3, all(ClientEffect.SendRead.class).size());
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import org.kingcobra.bft.model.Genesis;
 /** The shell of a {@link ClientCore} in the group of {@link Replies}. */
 final class FakeClientIo implements ClientCore.ClientIo<String> {
     final Set<Integer> unlinked = new TreeSet<>();
+    Configuration configuration = Configuration.first(Replies.GENESIS.replicas());
     boolean drawsAudit;
     int verifications;
 
@@ -28,7 +29,7 @@ final class FakeClientIo implements ClientCore.ClientIo<String> {
 
     @Override
     public Configuration configuration() {
-        return Configuration.first(Replies.GENESIS.replicas());
+        return configuration;
     }
 
     @Override
