@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -141,6 +142,59 @@ class DueWorkTest {
         harness.advanceTo(Instant.ofEpochSecond(100));
 
         assertEquals(List.of(Instant.ofEpochSecond(60)), ticks);
+    }
+
+    @Test
+    void workWithEqualDueTimesRunsInTheOrderOfTagsEvenIfItTakesSeveralReadings() {
+        List<String> runs = new ArrayList<>();
+        ServiceHarness harness = ServiceHarness.with(
+                Services.mount(1, "heavy", service -> {
+                    service.action(
+                            Flood.class,
+                            (flood, call) -> IntStream.range(0, flood.timers())
+                                    .forEach(i -> call.at(Instant.ofEpochSecond(1), flood)));
+                    service.timer(Flood.class, (flood, call) -> {
+                        service.spend(EnvelopeWork.CLIENT_STEPS_MAX / 2);
+                        runs.add("heavy");
+                    });
+                    return service;
+                }),
+                Services.mount(2, "light", service -> {
+                    service.command(Start.class, (start, call) -> {
+                        call.at(call.now().plus(start.period()), start);
+                        return call.now();
+                    });
+                    service.timer(Start.class, (start, call) -> runs.add("light"));
+                    return service;
+                }));
+        harness.client("ann").call(new Start(Duration.ofSeconds(1)));
+        harness.client("eve").call(new Flood(4));
+
+        IntStream.rangeClosed(2, 4).forEach(second -> harness.advanceTo(Instant.ofEpochSecond(second)));
+
+        assertEquals(List.of("heavy", "heavy", "heavy", "heavy", "light"), runs);
+    }
+
+    @Test
+    void aServiceThatFailsToNameItsDueTimeIsReportedAndHoldsUpNoOther() {
+        Mount broken = new Mount(1, "broken", space -> new Service() {
+            @Override
+            public Reply apply(Ordered command, Context context) {
+                return Reply.DONE;
+            }
+
+            @Override
+            public long nextDueMicros() {
+                throw new IllegalStateException("a bug");
+            }
+        });
+        ServiceHarness harness = ServiceHarness.with(meter, broken).expectingFailures();
+        harness.client("ann").call(new Start(Duration.ofSeconds(1)));
+
+        harness.advanceTo(2_000_000);
+
+        assertEquals(List.of(Instant.ofEpochSecond(1), Instant.ofEpochSecond(2)), ticks);
+        assertTrue(harness.failures().toString().contains("nextDueMicros"));
     }
 
     @ParameterizedTest
