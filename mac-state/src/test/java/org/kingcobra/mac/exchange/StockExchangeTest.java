@@ -23,6 +23,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
@@ -32,6 +34,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -131,6 +134,18 @@ class StockExchangeTest {
         done(sell(ISSUER, 200, 333));
         done(sell(ISSUER, 200, 667));
         assertEquals(1_000_000, ledger().balance(ISSUER.id()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 400})
+    void theLargestOrderFollowsAChangedSupplyCap(int priceMax) {
+        open(9, 9);
+        ByteString change = CoreCommands.changeSetting("supplyCap", Long.toString(priceMax * STOCK.tick() * 1_000));
+        replica.execute(ServiceHarness.identity("replica 0"), CoreCommands.TAG, change)
+                .orThrow();
+
+        refused(ExchangeStatus.ORDER_EXCEEDS_SUPPLY, sell(ISSUER, priceMax + 1, 1_000));
+        done(sell(ISSUER, priceMax, 1_000));
     }
 
     @Test
