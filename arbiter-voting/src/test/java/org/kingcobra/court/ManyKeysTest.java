@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.PRICE;
+import static org.kingcobra.court.CourtFixture.assertRefused;
 
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.PartyMarket.Accuse;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.DefineType;
 import org.kingcobra.market.MarketCommands.Deliver;
@@ -29,7 +31,7 @@ import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.TypeTerms;
 
-/** A party gains nothing in the market by using many keys. */
+/** A party gains nothing in the market or the court by using many keys. */
 class ManyKeysTest {
     private final PartyMarket market = new PartyMarket();
     private final Client buyer = member("ann");
@@ -95,5 +97,23 @@ class ManyKeysTest {
         assertEquals(
                 List.of(),
                 buyer.call(new CourtCommands.LookUpMember(seller.id())).track().namedFor());
+    }
+
+    @Test
+    void theKeysOfAPartyShareItsPlacesForDisputesAndAVerdictFreesOne() {
+        Client accused = market.client("sam");
+        Accuse accuse = new Accuse(accused.id());
+        Client first = member("eve 1");
+        Client second = member("eve 2");
+        long oldest = first.call(accuse);
+        IntStream.range(1, PartyMarket.MEMBERS / 2).forEach(i -> first.call(accuse));
+        assertRefused(CourtStatus.COURT_FULL, second, accuse);
+        buyer.call(accuse);
+
+        accused.call(new Concede(oldest));
+        market.harness.advance(Duration.ofSeconds(1));
+
+        second.call(accuse);
+        assertRefused(CourtStatus.COURT_FULL, first, accuse);
     }
 }

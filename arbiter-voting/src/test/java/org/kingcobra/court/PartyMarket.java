@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Services;
@@ -28,6 +29,9 @@ final class PartyMarket {
 
     private final Map<String, Client> clients = new TreeMap<>();
 
+    /** Opens a service's dispute, and returns the number of its case. */
+    record Accuse(ClientId accused) implements Command<Long> {}
+
     private record Probe(StorageBudget storage) {}
 
     PartyMarket() {
@@ -46,8 +50,13 @@ final class PartyMarket {
                         CourtRules.defaults(
                                 mint, ARBITERS.stream().map(CourtFixture::key).toList()),
                         new Court.Capacity(MEMBERS, MEMBERS, MEMBERS)),
-                Services.mount(
-                        "probe", service -> new Probe(service.space().journal().storage())));
+                Services.mount("probe", service -> {
+                    service.command(
+                            Accuse.class,
+                            (accuse, call) -> Offence.named("littering")
+                                    .ask(call, accuse.accused, "Is this litter?", CourtFixture.GOOD));
+                    return new Probe(service.space().journal().storage());
+                }));
         storage = harness.service(Probe.class).storage;
         storage.limitTo(STORAGE_BYTES);
         harness.advanceTo(1_800_000_000_000_000L);
