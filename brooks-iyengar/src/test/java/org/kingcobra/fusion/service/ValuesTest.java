@@ -17,6 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.Outcome;
@@ -70,6 +71,28 @@ class ValuesTest {
         now = now.plusSeconds(60);
         rig.harness.advanceTo(now.plusSeconds(10));
         return owner.call(new GetLatest(ROOM, 1, Optional.empty())).get(0);
+    }
+
+    @Test
+    void aChangedCopyOfTheRulesKeepsAllOtherSettings() {
+        ChannelRules plain = rules(3, 1, "0.5");
+        ChannelRules.ReadingLimits limits = new ChannelRules.ReadingLimits(0, 100, 2, 50);
+        ChannelRules.CloseRule hourly = ChannelRules.CloseRule.every(Duration.ofHours(1));
+        HalfWidth half = HalfWidth.parse("2%");
+        ChannelRules all = new ChannelRules(
+                plain.unit(), plain.sensors(), 1, limits, Estimator.MEDIAN, hourly, 7, Optional.of(half));
+
+        assertEquals(
+                all,
+                plain.with(half)
+                        .with(limits)
+                        .with(Estimator.MEDIAN)
+                        .with(hourly)
+                        .from(7));
+        assertEquals(
+                all,
+                plain.from(7).with(hourly).with(Estimator.MEDIAN).with(limits).with(half));
+        assertEquals(all, all.withValidRange(new BigDecimal("0.09"), new BigDecimal("9.91")), "it rounds outwards");
     }
 
     @Test
