@@ -5,7 +5,6 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
-import org.kingcobra.bench.jmh.FusionRounds;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.InterleavedRuns;
 import org.kingcobra.bench.measure.Load;

@@ -7,7 +7,7 @@
  * <ul>
  *   <li>{@code measure} for load generators and statistics, and {@code report} for the results.
  *   <li>{@code compare} for comparisons between systems, and {@code peer} for the unmodified BFT-SMaRt library.
- *   <li>{@code kill} for crash tests with real processes, and {@code jmh} for microbenchmarks.
+ *   <li>{@code kill} for crash tests with real processes.
  * </ul>
  *
  * <p>Benchmarks may use threads, clocks and the internals of any module. No library module depends on them.

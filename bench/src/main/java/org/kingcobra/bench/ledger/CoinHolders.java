@@ -61,13 +61,10 @@ public final class CoinHolders {
         return RandomTransfers.firstCoin(person, ids.length, coins);
     }
 
-    public ByteString command(long[] transfers) {
-        return RandomTransfers.command(transfers, ids);
-    }
 
     /** Submits one command, and passes its transfers on when all are done. */
     public void send(int holder, long[] transfers, Pipeline.Receipt receipt, Consumer<long[]> done) {
-        var unused = clients.get(holder).submit(Ledger.TAG, command(transfers)).whenComplete((reply, failure) -> {
+        var unused = clients.get(holder).submit(Ledger.TAG, RandomTransfers.command(transfers, ids)).whenComplete((reply, failure) -> {
             if (failure != null) {
                 receipt.failed(failure.toString());
             } else if (!reply.isDone()

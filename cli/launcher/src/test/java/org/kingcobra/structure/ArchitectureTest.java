@@ -400,7 +400,7 @@ class ArchitectureTest {
     private Stream<JavaClass> writtenTypes() {
         return all.stream()
                 .filter(JavaClass::isTopLevelClass)
-                .filter(not(named(".*(\\.wire\\..*|jmh_generated.*|package-info)")));
+                .filter(not(named(".*(\\.wire\\..*|package-info)")));
     }
 
     @Test

@@ -17,7 +17,6 @@ import org.kingcobra.bench.MeasurementScale;
 import org.kingcobra.bench.Section;
 import org.kingcobra.bench.compare.ClassPaths;
 import org.kingcobra.bench.compare.MeasuredService;
-import org.kingcobra.bench.jmh.Microbenchmarks;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.peer.SilentRunner;
@@ -128,8 +127,6 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--json", description = "print one JSON object instead of the table")
     private boolean json;
 
-    @Option(names = "--jmh", description = "run the JMH microbenchmarks of sensor fusion and the ledger instead")
-    private boolean jmh;
 
     @Override
     public Integer call() throws UsageException {
@@ -228,9 +225,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private void checkCombination() {
-        expect(
-                !jmh || (only.isEmpty() && against == null && html == null && payloadBytes == null),
-                "--jmh without --only, --against, --html and --payload");
+        
         List<Section> parts =
                 selection().stream().flatMap(name -> Section.of(name).stream()).toList();
         expect(
@@ -257,15 +252,7 @@ public final class BenchCommand implements Callable<Integer> {
         MeasurementScale scale = windows == null ? defaults : defaults.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();
-        if (jmh) {
-            return new Report(
-                    machine,
-                    engine,
-                    scale.pace(),
-                    Microbenchmarks.run("", scale.pace(), scale.coins()),
-                    List.of(),
-                    summary);
-        }
+        
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         BenchRun benchRun = new BenchRun(scale, engine, selection(), progress::at, sentences -> {
             summary.addAll(sentences);

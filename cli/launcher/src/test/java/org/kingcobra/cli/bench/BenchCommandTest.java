@@ -98,8 +98,7 @@ class BenchCommandTest {
                 "--coins 5",
                 "--payload -1",
                 "--payload 1024 --only peers",
-                "--payload 0 --service org.kingcobra.shop.Inventory",
-                "--jmh --only fuse"
+                "--payload 0 --service org.kingcobra.shop.Inventory"
             })
     void wrongUsageIsExplainedAndPrintsNothingElse(String options) {
         assertEquals(ExitCode.USAGE, run(("bench " + options).split(" ", -1)));

@@ -1,4 +1,4 @@
-package org.kingcobra.bench.jmh;
+package org.kingcobra.bench;
 
 import java.util.Random;
 import org.kingcobra.fusion.Estimator;
@@ -7,7 +7,7 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionWorkspace;
 
 /** Rounds of noisy readings with tau faulty sensors. They are generated from a fixed seed and fused in turn. */
-public final class FusionRounds {
+final class FusionRounds {
     private static final int ROUNDS = 64; // a power of two, and more than a branch predictor can memorize
     private static final int SEED = 1996;
     private static final int TRUTH = 20_000_000;
@@ -20,7 +20,7 @@ public final class FusionRounds {
     private final long[][] highs;
     private int next;
 
-    public FusionRounds(int sensors, int tau) {
+    FusionRounds(int sensors, int tau) {
         parameters = new FusionParameters(sensors, tau);
         scratch = new FusionWorkspace(sensors);
         lows = new long[ROUNDS][sensors];
@@ -41,7 +41,7 @@ public final class FusionRounds {
     }
 
     /** Fuses this number of rounds. Returns the sum of their estimates, so that the compiler cannot drop any. */
-    public long fuse(int count) {
+    long fuse(int count) {
         long sum = 0;
         for (int i = 0; i < count; i++) {
             next = (next + 1) % ROUNDS;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bench.jmh;
-
-import org.jspecify.annotations.NullMarked;
