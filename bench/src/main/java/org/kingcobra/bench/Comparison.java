@@ -210,19 +210,6 @@ public final class Comparison implements AutoCloseable {
                                 build, "slow-" + suffix, GroupSpec.of(Kind.SLOW_LEADER, false), Traffic.ROTATION)));
     }
 
-    /** Measures the cost of replacing a correct leader. */
-    List<BenchRow> terms() {
-        List<BenchRow> rows = contest(
-                "TLS, with fsync, " + waiting(CLIENTS_MAX) + ", for one term",
-                CLIENTS_MAX,
-                List.of(
-                        new Candidate(
-                                Rival.KINGCOBRA, "permanent", GroupSpec.of(Kind.PERMANENT_LEADER, true), Traffic.TERM),
-                        new Candidate(Rival.KINGCOBRA, "terms", GroupSpec.of(Kind.TLS, true), Traffic.TERM)));
-        stopGroups();
-        return rows;
-    }
-
     /** The cost of more replicas and of longer links. */
     List<BenchRow> sizes() {
         List<BenchRow> rows = new ArrayList<>();
@@ -275,7 +262,7 @@ public final class Comparison implements AutoCloseable {
         List<MeasuredSystem> systems = new ArrayList<>();
         for (Candidate each : chosen) {
             BenchJvm jvm = jvm(each.rival());
-            boolean spansTerms = each.traffic() == Traffic.TERM || each.traffic() == Traffic.ROTATION;
+            boolean spansTerms = each.traffic() == Traffic.ROTATION;
             String unit = each.traffic() == Traffic.TRANSFERS ? TransferSection.UNIT : "operations";
             benchRun.report("warming up " + each.name());
             WarmUp.run(

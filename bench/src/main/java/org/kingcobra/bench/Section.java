@@ -17,7 +17,6 @@ public enum Section {
     APPLICATION("(other|kingcobra)-app-(transfer|query|pay|distant)"),
     EMBEDDED("(other|kingcobra)-(single|transfers)"),
     SLOW_LEADER("(other|kingcobra)-(timely|slow)-(1|64)"),
-    TERMS("kingcobra-(permanent|terms)"),
     SIZES("(other|kingcobra)-n(4|7|10|16)-(0|20)ms-(1|64)"),
 
     TLS("(embedded|tls)-(pipelined|closed|transfers-4000)"),
@@ -44,7 +43,7 @@ public enum Section {
 
     /** Whether its groups run any {@code MeasuredService}. */
     private boolean acceptsService() {
-        return this == SUMMARY || this == SLOW_LEADER || this == TERMS || this == SIZES;
+        return this == SUMMARY || this == SLOW_LEADER || this == SIZES;
     }
 
     /** Whether it can measure the echo service. */
@@ -59,7 +58,6 @@ public enum Section {
             case APPLICATION -> comparison.application();
             case EMBEDDED -> comparison.embedded();
             case SLOW_LEADER -> comparison.slowLeaders();
-            case TERMS -> comparison.terms();
             case SIZES -> comparison.sizes();
             case TRANSFERS -> TransferSection.inMemory(benchRun);
             case DURABLE -> TransferSection.durable(benchRun);

@@ -13,7 +13,6 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.metrics.ReplicaMeters;
@@ -24,6 +23,7 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Money;
 
 /** A group with a typed bank and the ledger. Many threads call it through one client with default options, as in an application server. */
@@ -83,9 +83,8 @@ final class ApplicationGroup implements MeasuredGroup {
         Identity payer = Identities.generate();
         group = new TlsGroup(
                 spec,
-                EngineSettings.DEFAULT,
                 folder,
-                Ledger.mount(PortableOptions.defaultLedger(payer.id(), Long.MAX_VALUE)),
+                Ledger.mount(LedgerConfiguration.defaults(payer.id(), Long.MAX_VALUE)),
                 Services.mount(Bank::new));
         IntStream.range(0, spec.replicas()).forEach(id -> new ReplicaMeters(group.metrics(id)).bindTo(meters));
         client = Clients.connect(group.config(), payer);

@@ -14,8 +14,6 @@ public record GroupSpec(Kind kind, int replicas, boolean isSynced, int linkMilli
     public enum Kind {
         /** KingCobra with its default options, over loopback TLS. */
         TLS,
-        /** As {@link #TLS}, with a term so long that the leader never changes. */
-        PERMANENT_LEADER,
         /** As {@link #TLS}, with a typed service and the ledger. */
         APPLICATION,
         /** KingCobra without sockets or files. */

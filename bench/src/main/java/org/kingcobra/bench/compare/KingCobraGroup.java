@@ -36,7 +36,10 @@ final class KingCobraGroup implements MeasuredGroup {
     private static final Duration TIME_BEFORE_CRASH = Duration.ofMillis(300);
 
     /** Each operation is signed alone. The long timeout is for large groups on few cores. */
-    static final ClientOptions CLIENT = PortableOptions.oneOperationPerEnvelope(IN_FLIGHT, Duration.ofMinutes(1));
+    static final ClientOptions CLIENT = ClientOptions.DEFAULT
+            .withEnvelopesInFlight(IN_FLIGHT)
+            .withEnvelopeOperations(1)
+            .withTimeout(Duration.ofMinutes(1));
 
     /** The deployment of the replicas. */
     interface Hosting {
@@ -63,19 +66,14 @@ final class KingCobraGroup implements MeasuredGroup {
         Mount[] mounts = spec.kind() == Kind.LEDGER
                 ? new Mount[] {CoinHolders.ledger()}
                 : service.mounts().toArray(Mount[]::new);
-        this.hosting = switch (spec.kind()) {
-            case TLS -> new TlsGroup(spec, EngineSettings.DEFAULT, folder, mounts);
-            case PERMANENT_LEADER -> new TlsGroup(spec, LeaderTermLoad.endless(), folder, mounts);
-            default -> new Embedded(spec, mounts);
-        };
+        this.hosting = spec.kind() == Kind.TLS ? new TlsGroup(spec, folder, mounts) : new Embedded(spec, mounts);
     }
 
     @Override
     public Load load(Traffic traffic, int clients) {
         return switch (traffic) {
             case CLOSED -> closedLoop(clients);
-            case TERM -> terms(clients, 1);
-            case ROTATION -> terms(clients, spec.replicas());
+            case ROTATION -> rotation(clients);
             case LEADER_CRASH -> {
                 ClosedLoop loop = closedLoop(clients);
                 yield nanos -> crashLeader(loop);
@@ -105,20 +103,13 @@ final class KingCobraGroup implements MeasuredGroup {
         return new ClosedLoop(clients, client -> operations.get(client).run());
     }
 
-    private Load terms(int clients, int count) {
-        ClosedLoop loop = closedLoop(clients);
-        if (spec.kind() == Kind.PERMANENT_LEADER) {
-            return nanos ->
-                    loop.run(count * LeaderTermLoad.defaultTerm().orElseThrow().toNanos());
-        }
+    private Load rotation(int clients) {
         ReplicaMetrics observer = hosting.metrics(1);
-        return LeaderTermLoad.defaultTerm()
-                .<Load>map(term -> new LeaderTermLoad(
-                        loop,
-                        () -> observer.count(Count.COMPLETED_TERMS) + observer.count(Count.LEADER_CHANGES),
-                        count,
-                        term))
-                .orElse(loop);
+        return new LeaderTermLoad(
+                closedLoop(clients),
+                () -> observer.count(Count.COMPLETED_TERMS) + observer.count(Count.LEADER_CHANGES),
+                spec.replicas(),
+                EngineSettings.DEFAULT.leaderTerm());
     }
 
     private Window crashLeader(ClosedLoop loop) {

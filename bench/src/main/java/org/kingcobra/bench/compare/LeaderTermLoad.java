@@ -19,16 +19,8 @@ record LeaderTermLoad(ClosedLoop loop, LongSupplier changes, int count, Duration
     /** A leader that serves this multiple of its term counts as permanent. */
     private static final int OVERRUN_MAX = 5;
 
-    private static final int LONGEST_TERM_MILLIS = 600_000;
 
-    /** The default term; empty in a build whose leaders have no terms. */
-    static Optional<Duration> defaultTerm() {
-        return PortableOptions.defaultLeaderTerm();
-    }
 
-    static EngineSettings endless() {
-        return PortableOptions.withLeaderTerm(Duration.ofMillis(LONGEST_TERM_MILLIS));
-    }
 
     @Override
     public Window run(long nanos) {

@@ -31,7 +31,7 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
     private final Optional<DelayRelay> relay;
     private final List<ReplicaServer> servers = new ArrayList<>();
 
-    public TlsGroup(GroupSpec spec, EngineSettings settings, Path folder, Mount... mounts) {
+    public TlsGroup(GroupSpec spec,  Path folder, Mount... mounts) {
         int n = spec.replicas();
         List<Integer> ports = LoopbackPorts.free(2 * n);
         this.mounts = mounts;
@@ -39,7 +39,7 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
                 folder, ports.subList(0, n).stream().map(TlsGroup::address).toList());
         this.options = ReplicaOptions.DEFAULT
                 .withDurability(spec.isSynced() ? Durability.DURABLE : Durability.ASYNC)
-                .withSettings(settings);
+                ;
         this.relay = spec.linkMillis() == 0 ? Optional.empty() : Optional.of(new DelayRelay(spec.linkMillis()));
         this.listening = relay.isPresent() ? ports.subList(n, 2 * n) : ports.subList(0, n);
         for (int id = 0; id < n; id++) {

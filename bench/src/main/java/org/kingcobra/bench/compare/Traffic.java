@@ -4,11 +4,7 @@ package org.kingcobra.bench.compare;
 public enum Traffic {
     /** Each client waits for its answer before it sends again. */
     CLOSED,
-    /**
-     * As {@link #CLOSED}, from one change of the leader to the next. A group without terms runs for the normal time.
-     */
-    TERM,
-    /** As {@link #TERM}, until each replica has led once. */
+    /** As {@link #CLOSED}, from one change of the leader until each replica has led once. */
     ROTATION,
     /** As {@link #CLOSED}, until the leader has crashed and the group answers again. The leader then restarts. */
     LEADER_CRASH,

@@ -88,7 +88,7 @@ public final class BenchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description = "run only these benchmarks or suites: summary, application, peers, sizes, embedded,"
-                    + " slow-leader, terms, transfers, durable, fuse, tls, async, join (default: summary)")
+                    + " slow-leader, transfers, durable, fuse, tls, async, join (default: summary)")
     private List<String> only = List.of();
 
     @Option(
@@ -230,9 +230,9 @@ public final class BenchCommand implements Callable<Integer> {
                 selection().stream().flatMap(name -> Section.of(name).stream()).toList();
         expect(
                 payloadBytes == null || parts.stream().allMatch(Section::acceptsPayload),
-                "--payload with the parts summary, sizes, slow-leader, terms, tls and async only");
+                "--payload with the parts summary, sizes, slow-leader, tls and async only");
         expect(
-                against == null || parts.stream().anyMatch(part -> part.isComparison() && part != Section.TERMS),
+                against == null || parts.stream().anyMatch(Section::isComparison),
                 "--against with one of the parts summary, application, peers, embedded, slow-leader and sizes");
         expect(
                 engine.equals("smart") || parts.stream().noneMatch(Section::isComparison),

@@ -61,7 +61,7 @@ final class LoadTarget implements AutoCloseable {
         closers.push(folder::close);
         TlsGroup group = new TlsGroup(
                 GroupSpec.of(GroupSpec.Kind.TLS, true),
-                EngineSettings.DEFAULT,
+                
                 folder.path(),
                 mounts.toArray(Mount[]::new));
         closers.push(group::close);

@@ -64,7 +64,7 @@ class ComparisonIT {
         bench(
                 ExitCode.OK,
                 "--against=" + System.getProperty("java.class.path"),
-                "--only=summary,application,embedded,terms,kingcobra-n7-20ms-1");
+                "--only=summary,application,embedded,kingcobra-n7-20ms-1");
         expectOutput(
                 "ms late leaves ",
                 "against other-tls-64 ",
@@ -74,7 +74,6 @@ class ComparisonIT {
                 "against other-app-pay ",
                 "against other-single ",
                 "against other-transfers ",
-                "against kingcobra-permanent ",
                 "  kingcobra-n7-20ms-1 ");
     }
 }
