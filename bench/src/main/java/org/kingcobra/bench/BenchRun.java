@@ -12,9 +12,6 @@ import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
-import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.Replicas;
 
 /** One run of the benchmark. It holds the state that the sections share: the options and the figures. */
 public final class BenchRun {
@@ -103,11 +100,6 @@ public final class BenchRun {
 
     MeasurementScale scale() {
         return scale;
-    }
-
-    ReplicaGroup group(ClientOptions client, Mount... mounts) {
-        progress.accept("starting a group");
-        return Replicas.embedded(REPLICAS, options(client), mounts);
     }
 
     GroupOptions options(ClientOptions client) {

@@ -25,39 +25,30 @@ final class TransferSection {
     private TransferSection() {}
 
     static List<BenchRow> inMemory(BenchRun benchRun) {
-        List<BenchRow> rows = new ArrayList<>();
-        try (ReplicaGroup group = benchRun.group(BenchRun.CLIENT, CoinHolders.ledger())) {
-            Wallets wallets = new Wallets(group::client, COINS);
-            for (Pipeline.Shape shape : SHAPES) {
-                rows.addAll(benchRun.contest(new MeasuredSystem(
-                        "ours-transfers-" + shape.operations(),
-                        title(shape),
-                        UNIT,
-                        new Pipeline(shape, wallets.moving(shape.operations())))));
-            }
-        }
-        return rows;
+        return measure(benchRun, benchRun.options(BenchRun.CLIENT), "ours-transfers-", "");
     }
 
     /** No rows on the artifact's engine, which writes no files. */
     static List<BenchRow> durable(BenchRun benchRun) {
         GroupOptions options = benchRun.options(BenchRun.CLIENT);
-        List<BenchRow> rows = new ArrayList<>();
         if (options.engine().equals(Optional.of("bftsmart"))) {
-            return rows;
+            return List.of();
         }
-        try (TemporaryFolder folder = TemporaryFolder.create();
-                ReplicaGroup group = Replicas.embedded(
-                        BenchRun.REPLICAS,
-                        options.withFolder(folder.path(), Durability.DURABLE),
-                        CoinHolders.ledger())) {
+        try (TemporaryFolder folder = TemporaryFolder.create()) {
+            GroupOptions durable = options.withFolder(folder.path(), Durability.DURABLE);
+            return measure(benchRun, durable, "ours-durable-", ", DURABLE on " + folder.fileSystem());
+        }
+    }
+
+    private static List<BenchRow> measure(BenchRun benchRun, GroupOptions options, String prefix, String storage) {
+        List<BenchRow> rows = new ArrayList<>();
+        benchRun.report("starting a group");
+        try (ReplicaGroup group = Replicas.embedded(BenchRun.REPLICAS, options, CoinHolders.ledger())) {
             Wallets wallets = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
-                rows.addAll(benchRun.contest(new MeasuredSystem(
-                        "ours-durable-" + shape.operations(),
-                        title(shape) + ", DURABLE on " + folder.fileSystem(),
-                        UNIT,
-                        new Pipeline(shape, wallets.moving(shape.operations())))));
+                Pipeline load = new Pipeline(shape, wallets.moving(shape.operations()));
+                rows.addAll(benchRun.contest(
+                        new MeasuredSystem(prefix + shape.operations(), title(shape) + storage, UNIT, load)));
             }
         }
         return rows;

@@ -48,7 +48,7 @@ final class CapacitySection {
 
     List<BenchRow> run() {
         long heapBefore = liveHeapBytes();
-        try (ReplicaGroup group = benchRun.group(BenchRun.CLIENT, CoinHolders.ledger())) {
+        try (ReplicaGroup group = Replicas.embedded(BenchRun.REPLICAS, benchRun.options(BenchRun.CLIENT), CoinHolders.ledger())) {
             Wallets wallets = new Wallets(group::client, scale.coins());
             List<Window> windows = transfer(wallets);
             noteHeap((liveHeapBytes() - heapBefore - wallets.heapBytes()) / BenchRun.REPLICAS);
