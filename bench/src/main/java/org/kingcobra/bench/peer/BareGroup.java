@@ -1,5 +1,6 @@
 package org.kingcobra.bench.peer;
 
+import org.kingcobra.bft.internal.bftsmart.NoStateTransfer;
 import bftsmart.reconfiguration.util.HostsConfig;
 import bftsmart.reconfiguration.views.MemoryBasedViewStorage;
 import bftsmart.tom.AsynchServiceProxy;
@@ -81,9 +82,11 @@ public final class BareGroup implements AutoCloseable {
         for (int replica = 0; replica < REPLICAS; replica++) {
             int id = replica;
             starting.add(threads.start("replica-" + id, () -> {
-                BareReplica bare = new BareReplica(services.get(), layer -> layers.set(id, layer));
+                BareReplica bare = new BareReplica(services.get());
+// A replica that falls behind stays behind, as with the artifact's own state transfer switched off.
+NoStateTransfer recovery = new NoStateTransfer(layer -> layers.set(id, layer), reason -> {});
                 return new ServiceReplica(
-                        settings.of(id), new MemoryBasedViewStorage(), bare, bare, null, new DefaultReplier());
+                        settings.of(id), new MemoryBasedViewStorage(), bare, recovery, null, new DefaultReplier());
             }));
             awaitListener(hosts.getPort(id));
         }

@@ -4,16 +4,14 @@ import bftsmart.reconfiguration.util.HostsConfig;
 import bftsmart.reconfiguration.util.RsaKeyLoader;
 import bftsmart.reconfiguration.util.TOMConfiguration;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.util.Map;
 import java.util.Properties;
+import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.FreshKeys;
 
 /** The artifact's default configuration, except for settings that would slow it down or leave files. */
 final class PeerSettings {
-    private static final int RSA_BITS = 2_048;
 
     private final int replicas;
     private final HostsConfig hosts;
@@ -56,17 +54,7 @@ final class PeerSettings {
 
     /** The peer is not attacked, so all share one key. */
     private static final class OneKey implements RsaKeyLoader {
-        private final KeyPair pair = generate();
-
-        private static KeyPair generate() {
-            try {
-                KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-                generator.initialize(RSA_BITS);
-                return generator.generateKeyPair();
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("expected a Java runtime with RSA", e);
-            }
-        }
+        private final KeyPair pair = FreshKeys.generate();
 
         @Override
         public PublicKey loadPublicKey(int process) {

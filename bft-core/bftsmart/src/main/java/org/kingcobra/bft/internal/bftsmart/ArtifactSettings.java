@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.util.JdkProvider;
 import org.kingcobra.bft.model.GroupSize;
 
 /** The artifact's configuration, in memory. */
-final class ArtifactSettings {
+public final class ArtifactSettings {
     /** A mark that is never reached. The guard decides how far a replica may lag, and state is never transferred. */
     private static final String NEVER = Integer.toString(1 << 30);
 
@@ -182,7 +182,7 @@ final class ArtifactSettings {
     }
 
     /** The keys of the links between one group's replicas. They are generated for the group and never stored. */
-    static final class FreshKeys implements RsaKeyLoader {
+    public static final class FreshKeys implements RsaKeyLoader {
         private static final int RSA_BITS = 2_048;
 
         private final List<KeyPair> pairs;
@@ -194,7 +194,8 @@ final class ArtifactSettings {
                     .toList();
         }
 
-        private static KeyPair generate() {
+        /** A new RSA key pair of the size that the artifact expects. */
+        public static KeyPair generate() {
             try {
                 KeyPairGenerator generator =
                         KeyPairGenerator.getInstance("RSA", JdkProvider.of("SunRsaSign", "KeyPairGenerator", "RSA"));

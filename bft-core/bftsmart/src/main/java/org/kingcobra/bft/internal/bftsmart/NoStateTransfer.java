@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Replaces the artifact's state transfer. This engine installs no state that a quorum has not certified, so a replica
  * that would need one stops instead. Every group starts empty, so its start needs no state either.
  */
-final class NoStateTransfer implements StateManager, Recoverable {
+public final class NoStateTransfer implements StateManager, Recoverable {
     private static final int NOTHING_DECIDED = -1;
 
     private final Consumer<TOMLayer> beforeItRuns;
     private final Consumer<String> halt;
 
-    NoStateTransfer(Consumer<TOMLayer> beforeItRuns, Consumer<String> halt) {
+    public NoStateTransfer(Consumer<TOMLayer> beforeItRuns, Consumer<String> halt) {
         this.beforeItRuns = beforeItRuns;
         this.halt = halt;
     }
