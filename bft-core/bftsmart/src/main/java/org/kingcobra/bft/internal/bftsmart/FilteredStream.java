@@ -1,13 +1,17 @@
 package org.kingcobra.bft.internal.bftsmart;
 
 import java.io.PrintStream;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes all output on to the underlying stream, except the output of the artifact's own code. */
+/**
+ * Passes all output on to the underlying stream, except the output of the artifact's own code.
+ *
+ * <p>Text is passed on as text, because Java 17 does not reveal the underlying stream's charset. The inherited methods
+ * all end in the ones here, and encode only numbers, truth values and line separators themselves.
+ */
 final class FilteredStream extends PrintStream {
     private static final Logger LOG = LoggerFactory.getLogger("org.kingcobra.bft.bftsmart.artifact");
     private static final String ARTIFACT = "bftsmart.";
@@ -80,52 +84,7 @@ final class FilteredStream extends PrintStream {
     }
 
     @Override
-    public void write(byte[] octets) {
-        write(octets, 0, octets.length);
-    }
-
-    @Override
-    public void writeBytes(byte[] octets) {
-        write(octets, 0, octets.length);
-    }
-
-    @Override
-    public void print(boolean value) {
-        if (!isDiverted(value)) {
-            delegate.print(value);
-        }
-    }
-
-    @Override
     public void print(char value) {
-        if (!isDiverted(value)) {
-            delegate.print(value);
-        }
-    }
-
-    @Override
-    public void print(int value) {
-        if (!isDiverted(value)) {
-            delegate.print(value);
-        }
-    }
-
-    @Override
-    public void print(long value) {
-        if (!isDiverted(value)) {
-            delegate.print(value);
-        }
-    }
-
-    @Override
-    public void print(float value) {
-        if (!isDiverted(value)) {
-            delegate.print(value);
-        }
-    }
-
-    @Override
-    public void print(double value) {
         if (!isDiverted(value)) {
             delegate.print(value);
         }
@@ -153,62 +112,6 @@ final class FilteredStream extends PrintStream {
     }
 
     @Override
-    public void println() {
-        if (!fromArtifact()) {
-            delegate.println();
-        }
-    }
-
-    @Override
-    public void println(boolean value) {
-        if (!isDiverted(value)) {
-            delegate.println(value);
-        }
-    }
-
-    @Override
-    public void println(char value) {
-        if (!isDiverted(value)) {
-            delegate.println(value);
-        }
-    }
-
-    @Override
-    public void println(int value) {
-        if (!isDiverted(value)) {
-            delegate.println(value);
-        }
-    }
-
-    @Override
-    public void println(long value) {
-        if (!isDiverted(value)) {
-            delegate.println(value);
-        }
-    }
-
-    @Override
-    public void println(float value) {
-        if (!isDiverted(value)) {
-            delegate.println(value);
-        }
-    }
-
-    @Override
-    public void println(double value) {
-        if (!isDiverted(value)) {
-            delegate.println(value);
-        }
-    }
-
-    @Override
-    public void println(char[] value) {
-        if (!isDiverted(value)) {
-            delegate.println(value);
-        }
-    }
-
-    @Override
     public void println(@Nullable String value) {
         if (!isDiverted(value)) {
             delegate.println(value);
@@ -220,55 +123,5 @@ final class FilteredStream extends PrintStream {
         if (!isDiverted(value)) {
             delegate.println(value);
         }
-    }
-
-    @Override
-    public PrintStream printf(String format, @Nullable Object... values) {
-        return format(format, values);
-    }
-
-    @Override
-    public PrintStream printf(@Nullable Locale locale, String format, @Nullable Object... values) {
-        return format(locale, format, values);
-    }
-
-    @Override
-    public PrintStream format(String format, @Nullable Object... values) {
-        if (!isDiverted(format)) {
-            delegate.format(format, values);
-        }
-        return this;
-    }
-
-    @Override
-    public PrintStream format(@Nullable Locale locale, String format, @Nullable Object... values) {
-        if (!isDiverted(format)) {
-            delegate.format(locale, format, values);
-        }
-        return this;
-    }
-
-    @Override
-    public PrintStream append(@Nullable CharSequence text) {
-        if (!isDiverted(text)) {
-            delegate.append(text);
-        }
-        return this;
-    }
-
-    @Override
-    public PrintStream append(@Nullable CharSequence text, int start, int end) {
-        if (!isDiverted(text)) {
-            delegate.append(text, start, end);
-        }
-        return this;
-    }
-
-    @Override
-    public PrintStream append(char value) {
-        if (!isDiverted(value)) {
-            delegate.append(value);
-        }
-        return this;
     }
 }
