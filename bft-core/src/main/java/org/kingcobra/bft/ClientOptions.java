@@ -29,24 +29,13 @@ import org.kingcobra.bft.model.Limits;
 @API(status = API.Status.STABLE)
 public final class ClientOptions {
     /** The default options. Each {@code with} method documents its default value. */
-    public static final ClientOptions DEFAULT = new ClientOptions(new Draft());
+    public static final ClientOptions DEFAULT = new ClientOptions(new Values());
 
-    private final Duration timeout;
-    private final Duration retryInterval;
-    private final Duration linger;
-    private final int envelopesInFlight;
-    private final int envelopeOperations;
-    private final int envelopeBytes;
-    private final boolean verifiesEveryAnswer;
+    /** Never changed after construction, so this final field publishes it safely. */
+    private final Values values;
 
-    private ClientOptions(Draft draft) {
-        timeout = draft.timeout;
-        retryInterval = draft.retryInterval;
-        linger = draft.linger;
-        envelopesInFlight = draft.envelopesInFlight;
-        envelopeOperations = draft.envelopeOperations;
-        envelopeBytes = draft.envelopeBytes;
-        verifiesEveryAnswer = draft.verifiesEveryAnswer;
+    private ClientOptions(Values values) {
+        this.values = values;
     }
 
     /**
@@ -55,7 +44,7 @@ public final class ClientOptions {
      * @return the value set by {@link #withTimeout}, or its default
      */
     public Duration timeout() {
-        return timeout;
+        return values.timeout;
     }
 
     /**
@@ -64,7 +53,7 @@ public final class ClientOptions {
      * @return the value set by {@link #withRetryInterval}, or its default
      */
     public Duration retryInterval() {
-        return retryInterval;
+        return values.retryInterval;
     }
 
     /**
@@ -73,7 +62,7 @@ public final class ClientOptions {
      * @return the value set by {@link #withLinger}, or its default
      */
     public Duration linger() {
-        return linger;
+        return values.linger;
     }
 
     /**
@@ -82,7 +71,7 @@ public final class ClientOptions {
      * @return the value set by {@link #withEnvelopesInFlight}, or its default
      */
     public int envelopesInFlight() {
-        return envelopesInFlight;
+        return values.envelopesInFlight;
     }
 
     /**
@@ -91,7 +80,7 @@ public final class ClientOptions {
      * @return the value set by {@link #withEnvelopeOperations}, or its default
      */
     public int envelopeOperations() {
-        return envelopeOperations;
+        return values.envelopeOperations;
     }
 
     /**
@@ -100,7 +89,7 @@ public final class ClientOptions {
      * @return the value set by {@link #withEnvelopeBytes}, or its default
      */
     public int envelopeBytes() {
-        return envelopeBytes;
+        return values.envelopeBytes;
     }
 
     /**
@@ -109,7 +98,7 @@ public final class ClientOptions {
      * @return the value set by {@link #withEveryAnswerVerified}, or its default
      */
     public boolean verifiesEveryAnswer() {
-        return verifiesEveryAnswer;
+        return values.verifiesEveryAnswer;
     }
 
     /**
@@ -217,38 +206,38 @@ public final class ClientOptions {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof ClientOptions that && values().equals(that.values());
+        return other instanceof ClientOptions that && byName().equals(that.byName());
     }
 
     @Override
     public int hashCode() {
-        return values().hashCode();
+        return byName().hashCode();
     }
 
     @Override
     public String toString() {
-        return "ClientOptions" + values();
+        return "ClientOptions" + byName();
     }
 
-    private ImmutableMap<String, Object> values() {
+    private ImmutableMap<String, Object> byName() {
         return ImmutableMap.of(
-                "timeout", timeout,
-                "retryInterval", retryInterval,
-                "linger", linger,
-                "envelopesInFlight", envelopesInFlight,
-                "envelopeOperations", envelopeOperations,
-                "envelopeBytes", envelopeBytes,
-                "verifiesEveryAnswer", verifiesEveryAnswer);
+                "timeout", values.timeout,
+                "retryInterval", values.retryInterval,
+                "linger", values.linger,
+                "envelopesInFlight", values.envelopesInFlight,
+                "envelopeOperations", values.envelopeOperations,
+                "envelopeBytes", values.envelopeBytes,
+                "verifiesEveryAnswer", values.verifiesEveryAnswer);
     }
 
-    private ClientOptions changed(Consumer<Draft> change) {
-        Draft draft = new Draft(this);
+    private ClientOptions changed(Consumer<Values> change) {
+        Values draft = new Values(values);
         change.accept(draft);
         return new ClientOptions(draft);
     }
 
-    /** The mutable values of the next copy, initialized to the defaults. */
-    private static final class Draft {
+    /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
+    private static final class Values {
         private Duration timeout = Duration.ofSeconds(15);
         private Duration retryInterval = Duration.ofSeconds(1);
         private Duration linger = Duration.ZERO;
@@ -257,9 +246,9 @@ public final class ClientOptions {
         private int envelopeBytes = 256 << 10;
         private boolean verifiesEveryAnswer;
 
-        private Draft() {}
+        private Values() {}
 
-        private Draft(ClientOptions original) {
+        private Values(Values original) {
             timeout = original.timeout;
             retryInterval = original.retryInterval;
             linger = original.linger;

@@ -34,30 +34,13 @@ import org.kingcobra.bft.model.Identity;
 @API(status = API.Status.STABLE)
 public final class GroupOptions {
     /** The default options: an in-memory group with the {@code smart} engine, the system clock and random keys. */
-    public static final GroupOptions DEFAULT = new GroupOptions(new Draft());
+    public static final GroupOptions DEFAULT = new GroupOptions(new Values());
 
-    private final Optional<String> engine;
-    private final EngineSettings settings;
-    private final InstantSource clock;
-    private final Duration clockPeriod;
-    private final ClientOptions client;
-    private final Optional<ByteString> nonce;
-    private final List<Identity> replicas;
-    private final Optional<Folder> folder;
-    private final Optional<ClientId> authority;
-    private final int standbys;
+    /** Never changed after construction, so this final field publishes it safely. */
+    private final Values values;
 
-    private GroupOptions(Draft draft) {
-        engine = draft.engine;
-        settings = draft.settings;
-        clock = draft.clock;
-        clockPeriod = draft.clockPeriod;
-        client = draft.client;
-        nonce = draft.nonce;
-        replicas = draft.replicas;
-        folder = draft.folder;
-        authority = draft.authority;
-        standbys = draft.standbys;
+    private GroupOptions(Values values) {
+        this.values = values;
     }
 
     /**
@@ -77,7 +60,7 @@ public final class GroupOptions {
      * @return the name, or empty for the default engine, {@code smart}
      */
     public Optional<String> engine() {
-        return engine;
+        return values.engine;
     }
 
     /**
@@ -86,7 +69,7 @@ public final class GroupOptions {
      * @return the engine settings
      */
     public EngineSettings settings() {
-        return settings;
+        return values.settings;
     }
 
     /**
@@ -95,7 +78,7 @@ public final class GroupOptions {
      * @return the configured clock, or the system clock by default
      */
     public InstantSource clock() {
-        return clock;
+        return values.clock;
     }
 
     /**
@@ -104,7 +87,7 @@ public final class GroupOptions {
      * @return the interval, or zero if they report only on request
      */
     public Duration clockPeriod() {
-        return clockPeriod;
+        return values.clockPeriod;
     }
 
     /**
@@ -113,7 +96,7 @@ public final class GroupOptions {
      * @return the client options
      */
     public ClientOptions client() {
-        return client;
+        return values.client;
     }
 
     /**
@@ -122,7 +105,7 @@ public final class GroupOptions {
      * @return the nonce, or empty if the group generates a random one
      */
     public Optional<ByteString> nonce() {
-        return nonce;
+        return values.nonce;
     }
 
     /**
@@ -131,7 +114,7 @@ public final class GroupOptions {
      * @return the identities of the replicas and then the standbys, or an empty list if the group generates them
      */
     public List<Identity> replicas() {
-        return replicas;
+        return values.replicas;
     }
 
     /**
@@ -140,7 +123,7 @@ public final class GroupOptions {
      * @return the folder, or empty for an in-memory group
      */
     public Optional<Folder> folder() {
-        return folder;
+        return values.folder;
     }
 
     /**
@@ -149,7 +132,7 @@ public final class GroupOptions {
      * @return the public key, or empty if the group has no authority
      */
     public Optional<ClientId> authority() {
-        return authority;
+        return values.authority;
     }
 
     /**
@@ -158,7 +141,7 @@ public final class GroupOptions {
      * @return the count set by {@link #withStandbys}, or 0 by default
      */
     public int standbys() {
-        return standbys;
+        return values.standbys;
     }
 
     /**
@@ -286,14 +269,14 @@ public final class GroupOptions {
         return withClock(source).withClockPeriod(Duration.ZERO);
     }
 
-    private GroupOptions changed(Consumer<Draft> change) {
-        Draft draft = new Draft(this);
+    private GroupOptions changed(Consumer<Values> change) {
+        Values draft = new Values(values);
         change.accept(draft);
         return new GroupOptions(draft);
     }
 
-    /** The values of the next copy. They begin as the defaults. */
-    private static final class Draft {
+    /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
+    private static final class Values {
         private Optional<String> engine = Optional.empty();
         private EngineSettings settings = EngineSettings.DEFAULT;
         private InstantSource clock = () -> Instant.ofEpochMilli(System.currentTimeMillis());
@@ -305,9 +288,9 @@ public final class GroupOptions {
         private Optional<ClientId> authority = Optional.empty();
         private int standbys;
 
-        private Draft() {}
+        private Values() {}
 
-        private Draft(GroupOptions options) {
+        private Values(Values options) {
             engine = options.engine;
             settings = options.settings;
             clock = options.clock;
@@ -356,27 +339,18 @@ public final class GroupOptions {
      */
     public static final class EngineSettings {
         /** The default settings. Each {@code with} method documents its default value. */
-        public static final EngineSettings DEFAULT = new EngineSettings(new SettingsDraft());
+        public static final EngineSettings DEFAULT = new EngineSettings(new SettingsValues());
 
         /** The largest forward jump of agreed time, in days, that does not require {@link #withConfirmedTime}. */
         public static final int CLOCK_JUMP_DAYS_MAX = 21;
 
         private static final int TERM_MILLIS_MAX = 600_000;
 
-        private final Duration leaderTimeout;
-        private final Duration leaderTerm;
-        private final int batchEnvelopesMax;
-        private final int envelopeBytesMax;
-        private final FormatVersion formatVersion;
-        private final Instant confirmedTime;
+        /** Never changed after construction, so this final field publishes it safely. */
+        private final SettingsValues values;
 
-        private EngineSettings(SettingsDraft draft) {
-            leaderTimeout = draft.leaderTimeout;
-            leaderTerm = draft.leaderTerm;
-            batchEnvelopesMax = draft.batchEnvelopesMax;
-            envelopeBytesMax = draft.envelopeBytesMax;
-            formatVersion = draft.formatVersion;
-            confirmedTime = draft.confirmedTime;
+        private EngineSettings(SettingsValues values) {
+            this.values = values;
         }
 
         /**
@@ -385,7 +359,7 @@ public final class GroupOptions {
          * @return the value set by {@link #withLeaderTimeout}, or its default
          */
         public Duration leaderTimeout() {
-            return leaderTimeout;
+            return values.leaderTimeout;
         }
 
         /**
@@ -394,7 +368,7 @@ public final class GroupOptions {
          * @return the value set by {@link #withLeaderTerm}, or its default
          */
         public Duration leaderTerm() {
-            return leaderTerm;
+            return values.leaderTerm;
         }
 
         /**
@@ -403,7 +377,7 @@ public final class GroupOptions {
          * @return the value set by {@link #withBatchEnvelopesMax}, or its default
          */
         public int batchEnvelopesMax() {
-            return batchEnvelopesMax;
+            return values.batchEnvelopesMax;
         }
 
         /**
@@ -412,7 +386,7 @@ public final class GroupOptions {
          * @return the value set by {@link #withEnvelopeBytesMax}, or its default
          */
         public int envelopeBytesMax() {
-            return envelopeBytesMax;
+            return values.envelopeBytesMax;
         }
 
         /**
@@ -422,7 +396,7 @@ public final class GroupOptions {
          */
         @API(status = API.Status.EXPERIMENTAL)
         public FormatVersion formatVersion() {
-            return formatVersion;
+            return values.formatVersion;
         }
 
         /**
@@ -431,7 +405,7 @@ public final class GroupOptions {
          * @return the value set by {@link #withConfirmedTime}, or its default
          */
         public Instant confirmedTime() {
-            return confirmedTime;
+            return values.confirmedTime;
         }
 
         /**
@@ -528,37 +502,37 @@ public final class GroupOptions {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof EngineSettings that && values().equals(that.values());
+            return other instanceof EngineSettings that && byName().equals(that.byName());
         }
 
         @Override
         public int hashCode() {
-            return values().hashCode();
+            return byName().hashCode();
         }
 
         @Override
         public String toString() {
-            return "EngineSettings" + values();
+            return "EngineSettings" + byName();
         }
 
-        private ImmutableMap<String, Object> values() {
+        private ImmutableMap<String, Object> byName() {
             return ImmutableMap.of(
-                    "leaderTimeout", leaderTimeout,
-                    "leaderTerm", leaderTerm,
-                    "batchEnvelopesMax", batchEnvelopesMax,
-                    "envelopeBytesMax", envelopeBytesMax,
-                    "formatVersion", formatVersion,
-                    "confirmedTime", confirmedTime);
+                    "leaderTimeout", values.leaderTimeout,
+                    "leaderTerm", values.leaderTerm,
+                    "batchEnvelopesMax", values.batchEnvelopesMax,
+                    "envelopeBytesMax", values.envelopeBytesMax,
+                    "formatVersion", values.formatVersion,
+                    "confirmedTime", values.confirmedTime);
         }
 
-        private EngineSettings changed(Consumer<SettingsDraft> change) {
-            SettingsDraft draft = new SettingsDraft(this);
+        private EngineSettings changed(Consumer<SettingsValues> change) {
+            SettingsValues draft = new SettingsValues(values);
             change.accept(draft);
             return new EngineSettings(draft);
         }
 
-        /** The mutable values of the next copy, initialized to the defaults. */
-        private static final class SettingsDraft {
+        /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
+        private static final class SettingsValues {
             private Duration leaderTimeout = Duration.ofSeconds(1);
             private Duration leaderTerm = Duration.ofSeconds(5);
             private int batchEnvelopesMax = 400;
@@ -566,9 +540,9 @@ public final class GroupOptions {
             private FormatVersion formatVersion = FormatVersion.NEWEST;
             private Instant confirmedTime = Instant.EPOCH;
 
-            private SettingsDraft() {}
+            private SettingsValues() {}
 
-            private SettingsDraft(EngineSettings original) {
+            private SettingsValues(SettingsValues original) {
                 leaderTimeout = original.leaderTimeout;
                 leaderTerm = original.leaderTerm;
                 batchEnvelopesMax = original.batchEnvelopesMax;

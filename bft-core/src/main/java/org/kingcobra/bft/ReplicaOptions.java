@@ -30,30 +30,13 @@ import org.kingcobra.bft.model.Identity;
 @API(status = API.Status.STABLE)
 public final class ReplicaOptions {
     /** The default options: a durable replica whose key file and data folder are in {@link GroupConfig#keyFolder}. */
-    public static final ReplicaOptions DEFAULT = new ReplicaOptions(new Draft());
+    public static final ReplicaOptions DEFAULT = new ReplicaOptions(new Values());
 
-    private final Optional<Path> data;
-    private final Durability durability;
-    private final Optional<Identity> identity;
-    private final Optional<Address> listen;
-    private final Optional<Path> history;
-    private final boolean isHistoryOff;
-    private final EngineSettings settings;
-    private final Optional<Duration> historyMaxAge;
-    private final OptionalLong historyMaxBytes;
-    private final ConnectionLimits limits;
+    /** Never changed after construction, so this final field publishes it safely. */
+    private final Values values;
 
-    private ReplicaOptions(Draft draft) {
-        data = draft.data;
-        durability = draft.durability;
-        identity = draft.identity;
-        listen = draft.listen;
-        history = draft.history;
-        isHistoryOff = draft.isHistoryOff;
-        settings = draft.settings;
-        historyMaxAge = draft.historyMaxAge;
-        historyMaxBytes = draft.historyMaxBytes;
-        limits = draft.limits;
+    private ReplicaOptions(Values values) {
+        this.values = values;
     }
 
     /**
@@ -62,7 +45,7 @@ public final class ReplicaOptions {
      * @return the folder, or empty for {@code replica-N} in the key folder
      */
     public Optional<Path> data() {
-        return data;
+        return values.data;
     }
 
     /**
@@ -71,7 +54,7 @@ public final class ReplicaOptions {
      * @return the durability mode
      */
     public Durability durability() {
-        return durability;
+        return values.durability;
     }
 
     /**
@@ -80,7 +63,7 @@ public final class ReplicaOptions {
      * @return the identity, or empty if it is read from {@code replica-N.p12} in the key folder
      */
     public Optional<Identity> identity() {
-        return identity;
+        return values.identity;
     }
 
     /**
@@ -89,7 +72,7 @@ public final class ReplicaOptions {
      * @return the address, or empty for the default of {@link #withListen}
      */
     public Optional<Address> listen() {
-        return listen;
+        return values.listen;
     }
 
     /**
@@ -98,7 +81,7 @@ public final class ReplicaOptions {
      * @return the folder, or empty if none was set explicitly
      */
     public Optional<Path> history() {
-        return history;
+        return values.history;
     }
 
     /**
@@ -107,7 +90,7 @@ public final class ReplicaOptions {
      * @return {@code true} if the replica keeps no history, even in a group of parties
      */
     public boolean isHistoryOff() {
-        return isHistoryOff && history.isEmpty();
+        return values.isHistoryOff && values.history.isEmpty();
     }
 
     /**
@@ -116,7 +99,7 @@ public final class ReplicaOptions {
      * @return the age at which batches are deleted, or empty for no limit
      */
     public Optional<Duration> historyMaxAge() {
-        return historyMaxAge;
+        return values.historyMaxAge;
     }
 
     /**
@@ -125,7 +108,7 @@ public final class ReplicaOptions {
      * @return the limit in bytes, or empty for no limit
      */
     public OptionalLong historyMaxBytes() {
-        return historyMaxBytes;
+        return values.historyMaxBytes;
     }
 
     /**
@@ -134,7 +117,7 @@ public final class ReplicaOptions {
      * @return the engine settings
      */
     public EngineSettings settings() {
-        return settings;
+        return values.settings;
     }
 
     /**
@@ -143,7 +126,7 @@ public final class ReplicaOptions {
      * @return the connection limits
      */
     public ConnectionLimits limits() {
-        return limits;
+        return values.limits;
     }
 
     /**
@@ -270,14 +253,14 @@ public final class ReplicaOptions {
         return changed(draft -> draft.limits = newLimits);
     }
 
-    private ReplicaOptions changed(Consumer<Draft> change) {
-        Draft draft = new Draft(this);
+    private ReplicaOptions changed(Consumer<Values> change) {
+        Values draft = new Values(values);
         change.accept(draft);
         return new ReplicaOptions(draft);
     }
 
-    /** The values of the next copy. They begin as the defaults. */
-    private static final class Draft {
+    /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
+    private static final class Values {
         private Optional<Path> data = Optional.empty();
         private Durability durability = Durability.DURABLE;
         private Optional<Identity> identity = Optional.empty();
@@ -289,9 +272,9 @@ public final class ReplicaOptions {
         private OptionalLong historyMaxBytes = OptionalLong.empty();
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
 
-        private Draft() {}
+        private Values() {}
 
-        private Draft(ReplicaOptions options) {
+        private Values(Values options) {
             data = options.data;
             durability = options.durability;
             identity = options.identity;
@@ -320,21 +303,16 @@ public final class ReplicaOptions {
      */
     public static final class ConnectionLimits {
         /** The default limits. Each {@code with} method documents its default value. */
-        public static final ConnectionLimits DEFAULT = new ConnectionLimits(new LimitsDraft());
+        public static final ConnectionLimits DEFAULT = new ConnectionLimits(new LimitsValues());
 
         /** Eight addresses with unfinished handshakes, and the status connections. */
         private static final int HANDSHAKE_QUOTAS = 9;
 
-        private final Duration deadline;
-        private final int handshakesPerAddress;
-        private final int clientsPerAddress;
-        private final int clients;
+        /** Never changed after construction, so this final field publishes it safely. */
+        private final LimitsValues values;
 
-        private ConnectionLimits(LimitsDraft draft) {
-            deadline = draft.deadline;
-            handshakesPerAddress = draft.handshakesPerAddress;
-            clientsPerAddress = draft.clientsPerAddress;
-            clients = draft.clients;
+        private ConnectionLimits(LimitsValues values) {
+            this.values = values;
         }
 
         /**
@@ -343,7 +321,7 @@ public final class ReplicaOptions {
          * @return the value set by {@link #withDeadline}, or its default
          */
         public Duration deadline() {
-            return deadline;
+            return values.deadline;
         }
 
         /**
@@ -352,7 +330,7 @@ public final class ReplicaOptions {
          * @return the value set by {@link #withHandshakesPerAddress}, or its default
          */
         public int handshakesPerAddress() {
-            return handshakesPerAddress;
+            return values.handshakesPerAddress;
         }
 
         /**
@@ -361,7 +339,7 @@ public final class ReplicaOptions {
          * @return the value set by {@link #withClientsPerAddress}, or its default
          */
         public int clientsPerAddress() {
-            return clientsPerAddress;
+            return values.clientsPerAddress;
         }
 
         /**
@@ -370,7 +348,7 @@ public final class ReplicaOptions {
          * @return the value set by {@link #withClients}, or its default
          */
         public int clients() {
-            return clients;
+            return values.clients;
         }
 
         /**
@@ -435,52 +413,52 @@ public final class ReplicaOptions {
         @API(status = API.Status.INTERNAL)
         public ConnectionLimits within(long freeDescriptors) {
             long incoming = freeDescriptors / 2;
-            int handshakes = (int) Math.max(4, Math.min(handshakesPerAddress, incoming / (3 * HANDSHAKE_QUOTAS)));
-            int all = (int) Math.max(1, Math.min(clients, incoming - (long) HANDSHAKE_QUOTAS * handshakes));
-            return withHandshakesPerAddress(Math.min(handshakesPerAddress, handshakes))
-                    .withClientsPerAddress(Math.min(clientsPerAddress, all))
+            int handshakes = (int) Math.max(4, Math.min(handshakesPerAddress(), incoming / (3 * HANDSHAKE_QUOTAS)));
+            int all = (int) Math.max(1, Math.min(clients(), incoming - (long) HANDSHAKE_QUOTAS * handshakes));
+            return withHandshakesPerAddress(Math.min(handshakesPerAddress(), handshakes))
+                    .withClientsPerAddress(Math.min(clientsPerAddress(), all))
                     .withClients(all);
         }
 
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof ConnectionLimits that && values().equals(that.values());
+            return other instanceof ConnectionLimits that && byName().equals(that.byName());
         }
 
         @Override
         public int hashCode() {
-            return values().hashCode();
+            return byName().hashCode();
         }
 
         @Override
         public String toString() {
-            return "ConnectionLimits" + values();
+            return "ConnectionLimits" + byName();
         }
 
-        private ImmutableMap<String, Object> values() {
+        private ImmutableMap<String, Object> byName() {
             return ImmutableMap.of(
-                    "deadline", deadline,
-                    "handshakesPerAddress", handshakesPerAddress,
-                    "clientsPerAddress", clientsPerAddress,
-                    "clients", clients);
+                    "deadline", values.deadline,
+                    "handshakesPerAddress", values.handshakesPerAddress,
+                    "clientsPerAddress", values.clientsPerAddress,
+                    "clients", values.clients);
         }
 
-        private ConnectionLimits changed(Consumer<LimitsDraft> change) {
-            LimitsDraft draft = new LimitsDraft(this);
+        private ConnectionLimits changed(Consumer<LimitsValues> change) {
+            LimitsValues draft = new LimitsValues(values);
             change.accept(draft);
             return new ConnectionLimits(draft);
         }
 
-        /** The mutable values of the next copy, initialized to the defaults. */
-        private static final class LimitsDraft {
+        /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
+        private static final class LimitsValues {
             private Duration deadline = Duration.ofSeconds(10);
             private int handshakesPerAddress = 32;
             private int clientsPerAddress = 1_024;
             private int clients = 4_096;
 
-            private LimitsDraft() {}
+            private LimitsValues() {}
 
-            private LimitsDraft(ConnectionLimits original) {
+            private LimitsValues(LimitsValues original) {
                 deadline = original.deadline;
                 handshakesPerAddress = original.handshakesPerAddress;
                 clientsPerAddress = original.clientsPerAddress;
