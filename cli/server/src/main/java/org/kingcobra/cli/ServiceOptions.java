@@ -40,7 +40,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The options that name a user's services, and the loading of their classes. */
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class ServiceOptions {
     /** The examples that ship, such as {@code shop.Inventory}, need no more than their short names. */
     private static final String EXAMPLES = "org.kingcobra.";

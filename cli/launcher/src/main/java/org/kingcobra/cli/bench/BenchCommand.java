@@ -3,6 +3,7 @@ package org.kingcobra.cli.bench;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import org.kingcobra.cli.Subcommand;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,9 +43,7 @@ import picocli.CommandLine.Spec;
                 + " load testing and capacity planning: it calls your service at a fixed rate, or at rising rates"
                 + " until the group is saturated. Without --operation, it runs the built-in benchmarks, which"
                 + " include a comparison with Raft libraries.",
-        sortOptions = false,
         subcommands = {FaultsCommand.class, YcsbCommand.class, RecordCallsCommand.class, CheckCallsCommand.class},
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "Examples:",
@@ -57,12 +56,8 @@ import picocli.CommandLine.Spec;
             "",
             "Exit status: 0 on success, 1 if no operation succeeded, 2 for invalid usage, 3 if a group" + " fails."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class BenchCommand implements Callable<Integer> {
+public final class BenchCommand extends Subcommand {
     private static final int COINS_MIN = 100_000;
-
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private LoadOptions load;
@@ -133,19 +128,19 @@ public final class BenchCommand implements Callable<Integer> {
         if (html != null) {
             OutputFile.check(html);
         }
-        List<String> given = spec.commandLine().getParseResult().matchedOptions().stream()
+        List<String> given = spec().commandLine().getParseResult().matchedOptions().stream()
                 .map(OptionSpec::longestName)
                 .toList();
         try {
             return given.stream().anyMatch(this::isLoadOption) ? measureOperation(given) : measureLibrary();
         } catch (LoadFailedException e) {
-            spec.commandLine().getErr().println("kingcobra: " + e.getMessage());
+            err().println("kingcobra: " + e.getMessage());
             return ExitCode.GROUP_FAILED;
         }
     }
 
     private boolean isLoadOption(String name) {
-        return requireNonNull(spec.mixins().get("load")).optionsMap().containsKey(name);
+        return requireNonNull(spec().mixins().get("load")).optionsMap().containsKey(name);
     }
 
     private int measureOperation(List<String> given) throws UsageException {
@@ -161,7 +156,7 @@ public final class BenchCommand implements Callable<Integer> {
         if (quick) {
             load.shorten();
         }
-        return new LoadRun(load, spec.commandLine().getOut(), spec.commandLine().getErr()).run(json, html);
+        return new LoadRun(load, out(), err()).run(json, html);
     }
 
     private int measureLibrary() throws UsageException {
@@ -170,9 +165,9 @@ public final class BenchCommand implements Callable<Integer> {
                 otherBuild(),
                 payloadBytes == null ? List.of() : List.of(payloadBytes.toString()),
                 html != null,
-                notice -> spec.commandLine().getErr().println("kingcobra: " + notice));
+                this::warn);
         Report report = SilentRunner.call(() -> measure(settings));
-        print(json ? JsonReport.of(report) + "\n" : TextTable.of(report));
+        out().append(json ? JsonReport.of(report) + "\n" : TextTable.of(report)).flush();
         if (html != null) {
             OutputFile.write(html, BenchPage.of(report));
         }
@@ -241,7 +236,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     private void expect(boolean condition, String expected) {
         if (!condition) {
-            throw new ParameterException(spec.commandLine(), "invalid options: expected " + expected);
+            throw new ParameterException(spec().commandLine(), "invalid options: expected " + expected);
         }
     }
 
@@ -253,20 +248,15 @@ public final class BenchCommand implements Callable<Integer> {
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();
         
-        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+        ProgressPrinter progress = new ProgressPrinter(err());
         BenchRun benchRun = new BenchRun(scale, engine, selection(), progress::at, sentences -> {
             summary.addAll(sentences);
             if (!json && !sentences.isEmpty()) {
-                print(String.join("\n", sentences) + "\n\n");
+                show(String.join("\n", sentences) + "\n");
             }
         });
         List<BenchRow> rows = benchRun.run(settings, KingCobra.class);
         return new Report(machine, engine, scale.pace(), rows, benchRun.figures(), summary);
     }
 
-    private void print(String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(text);
-        out.flush();
-    }
 }

@@ -7,30 +7,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.kingcobra.bench.hosts.RegisterCall;
 import org.kingcobra.bench.hosts.RegisterHistory;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.internal.check.Linearizability.Verdict;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The command {@code bench check}. */
 @Command(
         name = "check",
         description = "Checks that recorded calls are linearizable. The input is the output of 'bench record', which"
-                + " must have run on one machine.",
-        mixinStandardHelpOptions = true)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class CheckCallsCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+                + " must have run on one machine.")
+final class CheckCallsCommand extends Subcommand {
     @Parameters(arity = "1..*", paramLabel = "FILE", description = "the recorded output of every client of the group")
     private List<Path> files;
 
@@ -44,7 +37,7 @@ final class CheckCallsCommand implements Callable<Integer> {
     public Integer call() throws UsageException {
         RegisterHistory history = new RegisterHistory(read());
         Verdict verdict = history.verdict();
-        print(String.format(
+        show(String.format(
                 Locale.ROOT,
                 "%,d calls, %,d of them writes, %,d without an answer: %s",
                 history.calls().size(),
@@ -58,7 +51,7 @@ final class CheckCallsCommand implements Callable<Integer> {
 
     private boolean findsStaleRead(RegisterHistory history) {
         Optional<Verdict> planted = history.withStaleRead().map(RegisterHistory::verdict);
-        print(planted.map(verdict -> "with a planted stale read: " + verdict)
+        show(planted.map(verdict -> "with a planted stale read: " + verdict)
                 .orElse("no read follows a write, so none can be made stale: record for longer"));
         return planted.equals(Optional.of(Verdict.NOT_LINEARIZABLE));
     }
@@ -76,9 +69,5 @@ final class CheckCallsCommand implements Callable<Integer> {
             throw new UsageException("no call was answered, so there is nothing to check: record a running group");
         }
         return calls;
-    }
-
-    private void print(String line) {
-        spec.commandLine().getOut().append(line).append('\n').flush();
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.bench;
 
+import org.kingcobra.cli.Subcommand;
 import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
@@ -34,8 +35,6 @@ import picocli.CommandLine.Spec;
         name = "faults",
         description = "Measures how replica failures affect clients. It starts four replica processes under load, and"
                 + " then kills them, freezes them or deletes their data at random.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         footer = {
             "",
             "docs/reference/benchmarks.md explains each figure.",
@@ -43,11 +42,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 on success, 1 if an operation was lost or executed twice,",
             "2 for invalid usage, 3 if an operation fails or a replica does not recover."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class FaultsCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+final class FaultsCommand extends Subcommand {
     @Option(
             names = "--count",
             paramLabel = "N",
@@ -96,7 +91,7 @@ final class FaultsCommand implements Callable<Integer> {
     public Integer call() {
         if (Ints.min(count, sigstopSeconds, loadPercent, warmupSeconds) < 1) {
             throw new ParameterException(
-                    spec.commandLine(), "invalid options: expected a count, seconds and percent of at least 1");
+                    spec().commandLine(), "invalid options: expected a count, seconds and percent of at least 1");
         }
         try (ProcessGroup group = new ProcessGroup(KingCobra.class, ProcessSection.class, Durability.DURABLE)) {
             var unused = group.startAll();
@@ -104,11 +99,11 @@ final class FaultsCommand implements Callable<Integer> {
                     Stream.generate(() -> group.client(Identities.generate(), ProcessSection.UNDER_FAULTS))
                             .limit(BenchRun.CLIENTS)
                             .toList());
-            print(TextTable.of(figures(run(group, numbers))));
+            show(TextTable.of(figures(run(group, numbers))));
             NumberedLoad.Total executed = numbers.executed();
             group.awaitEqual();
             boolean isExact = executed.equals(numbers.acknowledged());
-            print(String.format(
+            show(String.format(
                     Locale.ROOT,
                     "acknowledged %,d, executed %,d: %s",
                     numbers.acknowledged().count(),
@@ -118,7 +113,7 @@ final class FaultsCommand implements Callable<Integer> {
                             : "OPERATIONS WERE LOST OR DONE TWICE"));
             return isExact ? ExitCode.OK : ExitCode.FOUND_WRONG;
         } catch (LoadFailedException e) {
-            spec.commandLine().getErr().println("kingcobra: " + e.getMessage());
+            err().println("kingcobra: " + e.getMessage());
             return ExitCode.GROUP_FAILED;
         }
     }
@@ -127,7 +122,7 @@ final class FaultsCommand implements Callable<Integer> {
         Pipeline.Shape shape = BenchRun.PIPELINED;
         Duration warmup = Duration.ofSeconds(warmupSeconds);
         double peak = ProcessSection.peak(new Pipeline(shape, numbers), warmup);
-        print(String.format(
+        show(String.format(
                 Locale.ROOT,
                 "four processes, TLS, fsync on %s; peak %,.0f signed operations a second, load %d %%, seed %d",
                 group.fileSystem(),
@@ -137,14 +132,14 @@ final class FaultsCommand implements Callable<Integer> {
         List<Cost> costs = new ArrayList<>();
         try (PacedLoad load = PacedLoad.start(shape, numbers, peak * loadPercent / 100)) {
             Uninterruptibles.sleepUninterruptibly(warmup.dividedBy(3));
-            print(String.format(
+            show(String.format(
                     Locale.ROOT,
                     "without a fault: longest pause %.0f ms",
                     load.lap().pauseMillis()));
             for (ProcessFault fault : ProcessFault.draw(seed, count, kinds, sigstopSeconds)) {
                 Cost cost = fault.inflict(group, load);
                 costs.add(cost);
-                print(String.format(Locale.ROOT, "%4d %s", costs.size(), cost));
+                show(String.format(Locale.ROOT, "%4d %s", costs.size(), cost));
             }
         }
         return costs;
@@ -185,7 +180,4 @@ final class FaultsCommand implements Callable<Integer> {
         return sorted[(sorted.length * percent - 1) / 100];
     }
 
-    private void print(String line) {
-        spec.commandLine().getOut().append(line).append('\n').flush();
-    }
 }

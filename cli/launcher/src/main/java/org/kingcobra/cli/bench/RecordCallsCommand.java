@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -24,28 +23,21 @@ import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Request;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The command {@code bench record}. Its readers have their own client, which knows nothing of the writes. */
 @Command(
         name = "record",
         description = "Sends reads and writes to a group, and prints each call for 'bench check'. It runs until"
-                + " standard input is closed. The script bench/hosts.sh uses it as its client.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class RecordCallsCommand implements Callable<Integer> {
+                + " standard input is closed. The script bench/hosts.sh uses it as its client.")
+final class RecordCallsCommand extends Subcommand {
     /** Each minute a new register replaces the oldest, because the check's memory is quadratic in a register's calls. */
     private static final int REGISTERS_IN_USE = 3;
-
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private GroupFileOptions group;
@@ -93,7 +85,7 @@ final class RecordCallsCommand implements Callable<Integer> {
             }
             return ExitCode.OK;
         } catch (ExecutionException e) {
-            spec.commandLine().getErr().println("kingcobra: a call has failed: " + e.getCause());
+            err().println("kingcobra: a call has failed: " + e.getCause());
             return ExitCode.GROUP_FAILED;
         }
     }
@@ -111,7 +103,7 @@ final class RecordCallsCommand implements Callable<Integer> {
             long calledMicros = nowMicros();
             Optional<Long> found = send(client, request);
             RegisterCall call = new RegisterCall(register, value, calledMicros, nowMicros(), found);
-            spec.commandLine().getOut().append(call.line() + "\n").flush();
+            show(call.line());
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(random.nextLong(2L * pauseMillis + 1)));
         }
     }
@@ -120,7 +112,7 @@ final class RecordCallsCommand implements Callable<Integer> {
         try {
             return Optional.of(client.call(request).value());
         } catch (IndeterminateOutcomeException | NotSentException e) {
-            spec.commandLine().getErr().println("kingcobra: " + e.getMessage());
+            err().println("kingcobra: " + e.getMessage());
             return Optional.empty();
         }
     }

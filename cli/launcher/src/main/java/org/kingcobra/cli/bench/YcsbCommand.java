@@ -3,6 +3,7 @@ package org.kingcobra.cli.bench;
 import static org.kingcobra.bench.ycsb.YcsbJvmMain.JRAFT;
 import static org.kingcobra.bench.ycsb.YcsbJvmMain.KINGCOBRA;
 
+import org.kingcobra.cli.Subcommand;
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Ints;
 import java.io.PrintWriter;
@@ -46,25 +47,19 @@ import picocli.CommandLine.Spec;
         name = "ycsb",
         description = "Runs the Yahoo! Cloud Serving Benchmark (YCSB), workloads A to F. It uses a temporary group, or"
                 + " your running group if you pass --config.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         footer = {
             "",
             "docs/how-to/run-ycsb.md explains the method, and how to use YCSB's own client.",
             "",
             "Exit status: 0 on success, 2 for invalid usage, 3 if any operation fails."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class YcsbCommand implements Callable<Integer> {
+final class YcsbCommand extends Subcommand {
     /** Options replace these properties, or only YCSB's own client reads them. */
     private static final String UNSUPPORTED =
             "recordcount|threadcount|operationcount|maxexecutiontime|target|insertstart|insertcount"
                     + "|workload|db|export.*|measurement.*|hdrhistogram.*|kingcobra.*";
 
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--workloads",
@@ -134,12 +129,11 @@ final class YcsbCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException {
         checkOptions();
-        PrintWriter err = spec.commandLine().getErr();
-        ProgressPrinter progress = new ProgressPrinter(err);
+        ProgressPrinter progress = new ProgressPrinter(err());
         Machine machine = Machine.here(); // before our own load
         WindowPlan plan = new WindowPlan(windows, windowMillis, 0);
         try (BenchJvm peer =
-                        raft ? start(JRAFT, ClassPaths.raft(notice -> err.println("kingcobra: " + notice))) : null;
+                        raft ? start(JRAFT, ClassPaths.raft(this::warn)) : null;
                 BenchJvm ours = start(KINGCOBRA, ClassPaths.own())) {
             List<BenchRow> rows = new ArrayList<>();
             for (YcsbWorkload workload : selection()) {
@@ -150,13 +144,12 @@ final class YcsbCommand implements Callable<Integer> {
                 systems.add(prepare(KINGCOBRA, ours, workload, progress));
                 rows.addAll(new InterleavedRuns(systems).run(plan, progress::at));
             }
-            spec.commandLine()
-                    .getOut()
+            out()
                     .append(render(new Report(machine, "smart", plan, rows, List.of(), List.of())))
                     .flush();
             return ExitCode.OK;
         } catch (LoadFailedException e) {
-            err.println("kingcobra: " + e.getMessage());
+            err().println("kingcobra: " + e.getMessage());
             return ExitCode.GROUP_FAILED;
         }
     }

@@ -13,7 +13,6 @@ import org.kingcobra.sim.scenario.Geography;
 import picocli.CommandLine.Option;
 
 /** The options that choose the schedules and the number of threads. */
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class ScheduleOptions {
     /** The smallest group in which one replica may be faulty. */
     private static final int REPLICAS_MIN = 4;

@@ -1,10 +1,9 @@
 package org.kingcobra.cli.sim;
 
-import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.internal.timeline.HtmlTimeline;
@@ -13,22 +12,15 @@ import org.kingcobra.sim.internal.timeline.Timeline;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "explain",
         description = "Replays one schedule and writes each node's timeline as an HTML page. Use it to understand why"
                 + " an invariant was violated.",
-        mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 0 if all invariants hold, 1 if one is violated, 2 for invalid usage."})
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class SimExplainCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+final class SimExplainCommand extends Subcommand {
     @Parameters(paramLabel = "STRING", description = "the replay string that 'sim run' printed for the schedule")
     private String replay;
 
@@ -42,8 +34,7 @@ final class SimExplainCommand implements Callable<Integer> {
         Timeline timeline = new Timeline(scenario.replicas());
         SimReport report = Simulation.run(scenario, timeline);
         OutputFile.write(html, HtmlTimeline.of(report, timeline));
-        PrintWriter out = spec.commandLine().getOut();
-        ReportText.lines(report).forEach(line -> out.print(line + "\n"));
+        ReportText.lines(report).forEach(line -> out().print(line + "\n"));
         return report.isClean() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }
 }

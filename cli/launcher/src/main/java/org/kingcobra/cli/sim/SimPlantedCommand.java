@@ -1,31 +1,27 @@
 package org.kingcobra.cli.sim;
 
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.sim.PlantedSearch.Outcome;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.PlantedBugs;
 import org.kingcobra.sim.scenario.Scenario;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "planted",
         description = "Checks that the simulator finds known bugs (mutation testing). It plants one bug at a time in a"
                 + " copy of KingCobra's code, and runs random schedules until one exposes the bug.",
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "Prints one line per bug: whether it was found, its name, the number of schedules run,%nthe"
@@ -34,11 +30,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 if every bug was found, 1 if one was not, 2 for invalid usage or without a"
                     + " Java compiler."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class SimPlantedCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+final class SimPlantedCommand extends Subcommand {
     @Option(
             names = "--seed",
             paramLabel = "S",
@@ -92,16 +84,15 @@ final class SimPlantedCommand implements Callable<Integer> {
         if (renewed != null) {
             OutputFile.check(renewed);
         }
-        PrintWriter out = spec.commandLine().getOut();
         List<Integer> faults = new ArrayList<>();
         for (PlantedBug bug : bugs) {
             Outcome outcome = renewed == null ? search.find(bug) : renew(search, bug, renewed);
             outcome.shownBy().ifPresent(found -> faults.add(faults(found)));
-            out.print(line(outcome) + "\n");
-            out.flush();
+            out().print(line(outcome) + "\n");
+            out().flush();
         }
         Collections.sort(faults);
-        out.print("found " + faults.size() + " of " + bugs.size()
+        out().print("found " + faults.size() + " of " + bugs.size()
                 + (noShrink ? ", median plan " : ", median shrunk plan ")
                 + (faults.isEmpty() ? 0 : faults.get((faults.size() - 1) / 2)) + " faults\n");
         return faults.size() == bugs.size() ? ExitCode.OK : ExitCode.FOUND_WRONG;

@@ -1,9 +1,9 @@
 package org.kingcobra.cli.sim;
 
 import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.SimulatorBridge;
@@ -11,23 +11,16 @@ import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.internal.timeline.ReportText;
 import org.kingcobra.sim.report.SimReport;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "replay",
         description = "Replays one schedule exactly, and reports its result. Use it to reproduce a failure, or to"
                 + " confirm a fix.",
-        mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 0 if all invariants hold, 1 if one is violated, 2 for invalid usage."})
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class SimReplayCommand implements Callable<Integer> {
+final class SimReplayCommand extends Subcommand {
     private static final int SHRINKING_RUNS_MAX = 1_000;
-
-    @Spec
-    private CommandSpec spec;
 
     @Parameters(
             paramLabel = "STRING",
@@ -48,9 +41,8 @@ final class SimReplayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws UsageException {
-        PrintWriter out = spec.commandLine().getOut();
         if (bug != null) {
-            return onPatchedClasses(PatchedClasses.bug(bug), out);
+            return onPatchedClasses(PatchedClasses.bug(bug), out());
         }
         if (replay == null) {
             throw new UsageException("nothing to replay: give a replay string, or --bug NAME");
@@ -59,7 +51,7 @@ final class SimReplayCommand implements Callable<Integer> {
         if (shrink && !report.isClean()) {
             report = Simulation.run(Simulation.shrink(report, SHRINKING_RUNS_MAX));
         }
-        ReportText.lines(report).forEach(line -> out.print(line + "\n"));
+        ReportText.lines(report).forEach(line -> out().print(line + "\n"));
         return report.isClean() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }
 

@@ -2,27 +2,24 @@ package org.kingcobra.cli.sim;
 
 import java.io.PrintWriter;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.internal.timeline.ReportText;
 import org.kingcobra.sim.report.SimReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "run",
         description = "Runs random schedules, and prints a replay string for each one that violates an invariant. The"
                 + " last line of output counts those schedules.",
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "Each schedule depends only on --seed and its own number.%nA run with --schedules is"
@@ -30,15 +27,11 @@ import picocli.CommandLine.Spec;
             "",
             "Exit status: 0 if all invariants hold, 1 if one is violated, 2 for invalid usage."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-final class SimRunCommand implements Callable<Integer> {
+final class SimRunCommand extends Subcommand {
     private static final int SECONDS_DEFAULT = 60;
 
     /** A schedule of a small group takes a few seconds at most. */
     private static final int OVERDUE_SECONDS = 60;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--seconds",
@@ -79,8 +72,7 @@ final class SimRunCommand implements Callable<Integer> {
             throw new UsageException("invalid --index: expected at least 0, together with --schedules");
         }
         long first = index * count;
-        PrintWriter out = spec.commandLine().getOut();
-        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+        ProgressPrinter progress = new ProgressPrinter(err());
         RunStatistics statistics = new RunStatistics();
         TreeMap<Long, Digest> traces = new TreeMap<>();
         long start = System.nanoTime();
@@ -97,28 +89,27 @@ final class SimRunCommand implements Callable<Integer> {
             reportProgress(progress, statistics);
         });
         if (hashes) {
-            traces.forEach((number, trace) -> out.print("schedule " + number + " " + trace + "\n"));
+            traces.forEach((number, trace) -> out().print("schedule " + number + " " + trace + "\n"));
         } else {
-            out.print(statistics.text(System.nanoTime() - start));
+            out().print(statistics.text(System.nanoTime() - start));
         }
-        return printViolations(out, statistics);
+        return printViolations(out(), statistics);
     }
 
     /** A bug may crash the run or loop for ever, and the summary then never comes. So each suspect schedule is named at once. */
     private SimReport runWatched(Schedules generated, long number) {
-        PrintWriter err = spec.commandLine().getErr();
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         var unused = ended.completeOnTimeout(false, OVERDUE_SECONDS, TimeUnit.SECONDS)
                 .thenAccept(isInTime -> {
                     if (!isInTime) {
-                        err.println("kingcobra: schedule " + number + " has run for " + OVERDUE_SECONDS
+                        err().println("kingcobra: schedule " + number + " has run for " + OVERDUE_SECONDS
                                 + " s. If it never ends, replay " + generated.scenario(number));
                     }
                 });
         try {
             SimReport report = generated.run(number);
             if (!report.isClean()) {
-                err.println("kingcobra: schedule " + number + " violates "
+                err().println("kingcobra: schedule " + number + " violates "
                         + report.violations().get(0).invariant() + ": replay " + report.scenario());
             }
             return report;

@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.court.CourtCommands.Attend;
 import org.kingcobra.court.Panel.Vote;
@@ -21,17 +21,13 @@ import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.Judge;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "arbiter",
         description = "Runs an arbiter, which votes on disputes between buyers and sellers. Whenever the arbiter is"
                 + " selected for a case, it passes the case to your judge, a program or a Java class, and casts the"
                 + " vote that the judge returns.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         footer = {
             "",
             "A judge program reads one JSON object from standard input, with the fields%noffence,"
@@ -39,11 +35,7 @@ import picocli.CommandLine.Spec;
             "It must print uphold, reject or abstain. See docs/how-to/arbitrate.md.%nTo run several"
                     + " arbiters, pass a comma-separated list of keys to --as."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class ArbiterCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+public final class ArbiterCommand extends Subcommand {
     @Mixin
     private ConnectionOptions connection;
 
@@ -96,7 +88,7 @@ public final class ArbiterCommand implements Callable<Integer> {
             Client.Subscription voting =
                     new Arbiter(client, ConnectionOptions.identity(connection.config(), name), judge).start();
             try (voting) {
-                say(name + " waits for cases");
+                warn(name + " waits for cases");
                 return run(signers.subList(1, signers.size()));
             }
         });
@@ -127,16 +119,12 @@ public final class ArbiterCommand implements Callable<Integer> {
     private Judge announcing(String name, Judge judge) {
         return matter -> {
             Vote vote = judge.judge(matter);
-            say(name + " votes " + vote + " on " + SafeText.of(matter.offence()) + " by " + matter.accused());
+            warn(name + " votes " + vote + " on " + SafeText.of(matter.offence()) + " by " + matter.accused());
             return vote;
         };
     }
 
     private void waitForGroup(NotSentException absent) {
-        say("waiting for the group: " + absent.getMessage());
-    }
-
-    private void say(String line) {
-        spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
+        warn("waiting for the group: " + absent.getMessage());
     }
 }

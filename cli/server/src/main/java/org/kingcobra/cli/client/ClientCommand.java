@@ -7,7 +7,6 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,6 +34,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.market.MarketLimits;
@@ -48,20 +47,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "client",
         modelTransformer = ClientCommand.VerbList.class,
         description = "Sends one command or query to a running group, and prints the answer. Use it to call your own"
                 + " services with JSON, to use the standard services, or to create a client key.",
-        mixinStandardHelpOptions = true,
         footerHeading = "%nCommands:%n")
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class ClientCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+public final class ClientCommand extends Subcommand {
     @Mixin
     private ConnectionOptions connection;
 
@@ -145,19 +138,18 @@ public final class ClientCommand implements Callable<Integer> {
     private int printAndSave(Verb verb, TextClient.Recorded recorded, Path file) throws UsageException {
         int status = print(verb, recorded.reply());
         Optional<Receipt<ByteString>> gathered = recorded.receipts().last();
-        PrintWriter err = spec.commandLine().getErr();
         String obstacle = recorded.receipts().obstacle();
         if (gathered.isPresent()) {
             try {
                 OutputFile.write(file, gathered.get().file().toByteArray());
-                err.println("kingcobra: wrote the receipt of batch "
+                err().println("kingcobra: wrote the receipt of batch "
                         + gathered.get().sequence() + " to " + file);
                 return status;
             } catch (UsageException e) {
                 obstacle = String.valueOf(e.getMessage());
             }
         }
-        err.println("kingcobra: no receipt was saved: " + SafeText.line(obstacle));
+        err().println("kingcobra: no receipt was saved: " + SafeText.line(obstacle));
         return status == ExitCode.OK ? ExitCode.GROUP_FAILED : status;
     }
 
@@ -176,10 +168,8 @@ public final class ClientCommand implements Callable<Integer> {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        spec.commandLine()
-                .getErr()
-                .println(
-                        "kingcobra: too few replicas have signed it. They are busy, or their histories lack its batch, or it is forged: check it with kingcobra history --receipt");
+        warn(
+                "too few replicas have signed it. They are busy, or their histories lack its batch, or it is forged: check it with kingcobra history --receipt");
         return ExitCode.UNPROVEN;
     }
 
@@ -191,7 +181,7 @@ public final class ClientCommand implements Callable<Integer> {
                 checkArgument(count >= 1, "invalid --count: expected at least 1");
                 watch(client.typed(), words.get(1), words.size() == 3 ? words.get(2) : "");
             } else {
-                spec.commandLine().getOut().print(client.typed().protoFile());
+                out().print(client.typed().protoFile());
             }
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
@@ -211,8 +201,7 @@ public final class ClientCommand implements Callable<Integer> {
             long number = CourtVerbs.caseNumber(arguments);
             client.court()
                     .openCase(number)
-                    .ifPresent(
-                            row -> spec.commandLine().getErr().println("kingcobra: waiting for the verdict of " + row));
+                    .ifPresent(row -> err().println("kingcobra: waiting for the verdict of " + row));
             Verdict verdict = Interpreter.value(client.court().litigant().untilVerdict(number));
             return print(
                     Verb.VERDICTS,
@@ -240,7 +229,7 @@ public final class ClientCommand implements Callable<Integer> {
                 .withWarrantyPercent(warrantyPercent)
                 .serveBytes(type, price, timeFrame, order -> program.run(order, MarketLimits.BODY_BYTES)));
         try (selling) {
-            spec.commandLine().getErr().println("kingcobra: selling " + type + " for " + price);
+            warn("selling " + type + " for " + price);
             return untilInterrupted();
         }
     }
@@ -257,8 +246,6 @@ public final class ClientCommand implements Callable<Integer> {
 
     /** Prints a line for each event, until there were enough or the output is closed. */
     private void watch(TypedVerbs typed, String name, String subject) {
-        PrintWriter out = spec.commandLine().getOut();
-        PrintWriter err = spec.commandLine().getErr();
         CompletableFuture<Void> ended = new CompletableFuture<>();
         AtomicLong printed = new AtomicLong();
         AtomicLong last = new AtomicLong();
@@ -267,15 +254,15 @@ public final class ClientCommand implements Callable<Integer> {
             if (ended.isDone()) {
                 return;
             } else if (before > 0 && event.number() > before + 1) {
-                err.println("kingcobra: up to " + (event.number() - before - 1) + " events were missed");
+                warn("up to " + (event.number() - before - 1) + " events were missed");
             }
-            out.print(typed.event(name, event.payload()) + "\n");
-            if (out.checkError() || printed.incrementAndGet() >= count) { // The check also flushes.
+            out().print(typed.event(name, event.payload()) + "\n");
+            if (out().checkError() || printed.incrementAndGet() >= count) { // The check also flushes.
                 ended.complete(null);
             }
         });
         try (subscription) {
-            err.println("kingcobra: watching " + name);
+            warn("watching " + name);
             ended.join();
         }
     }
@@ -294,30 +281,28 @@ public final class ClientCommand implements Callable<Integer> {
     }
 
     private int print(Verb verb, TextReply reply) throws UsageException {
-        PrintWriter err = spec.commandLine().getErr();
         return switch (reply.kind()) {
             case OK -> {
-                reply.text().lines().forEach(row -> spec.commandLine().getOut().print(row + "\n"));
+                reply.text().lines().forEach(row -> out().print(row + "\n"));
                 if (verb == Verb.DISPUTE) {
-                    err.println(
-                            "kingcobra: now run await with this case's number, or you lose it if the seller contests");
+                    warn("now run await with this case's number, or you lose it if the seller contests");
                 }
                 yield ExitCode.OK;
             }
             case INVALID -> throw new UsageException(reply.text());
             case PENDING -> {
-                err.println("kingcobra: nothing has changed yet: " + reply.text()
+                err().println("kingcobra: nothing has changed yet: " + reply.text()
                         + ". The other key holders approve it with kingcobra govern approve NUMBER");
                 yield ExitCode.APPROVALS_NEEDED;
             }
             case REFUSED, NOT_YET, FAILED -> {
-                err.println("kingcobra: " + reply);
+                err().println("kingcobra: " + reply);
                 yield ExitCode.FOUND_WRONG;
             }
             case UNKNOWN, FORGOTTEN -> {
-                err.println("kingcobra: " + reply.text());
+                err().println("kingcobra: " + reply.text());
                 if (!verb.isQuery()) {
-                    err.println("The command may still take effect. "
+                    err().println("The command may still take effect. "
                             + (id == null
                                     ? "Check before you repeat it. Only a command with --id is safe to repeat."
                                     : "Repeat it with the same --id."));
@@ -342,29 +327,23 @@ public final class ClientCommand implements Callable<Integer> {
             ClientId named = config.keys().names().get(name);
             if (named == null && !config.keys().has(name)) {
                 config.saveIdentity(name, Identities.generate());
-                spec.commandLine().getErr().println("wrote " + config.keyFile(name));
-                config.keys()
-                        .passwordWarning(name)
-                        .ifPresent(warning -> spec.commandLine().getErr().println("kingcobra: " + warning));
+                err().println("wrote " + config.keyFile(name));
+                config.keys().passwordWarning(name).ifPresent(this::warn);
             }
             Identity identity = ConnectionOptions.identity(config, name);
             ClientId key = identity.id();
-            statement.ifPresent(unused -> spec.commandLine()
-                    .getErr()
-                    .println("kingcobra: with this consent, the party can revoke the key and collect its coins"));
+            statement.ifPresent(
+                    unused -> warn("with this consent, the party can revoke the key and collect its coins"));
             if (!key.equals(named)) {
                 config.keys().saveName(name, key);
             }
-            spec.commandLine()
-                    .getOut()
-                    .print(key.toHex()
-                            + statement
-                                    .map(digest -> ":"
-                                            + HexFormat.of()
-                                                    .formatHex(identity.sign(digest)
-                                                            .toByteArray()))
-                                    .orElse("")
-                            + "\n");
+            out().print(key.toHex()
+                    + statement
+                            .map(digest -> ":"
+                                    + HexFormat.of()
+                                            .formatHex(identity.sign(digest).toByteArray()))
+                            .orElse("")
+                    + "\n");
         }
         return ExitCode.OK;
     }

@@ -26,7 +26,6 @@ import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Option;
 
 /** The options that name the group and the signing key. */
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class ConnectionOptions {
     private static final Duration LOCK_POLL = Duration.ofMillis(50);
 

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.client;
 
+import org.kingcobra.cli.Subcommand;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -31,14 +32,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         description = "Verifies a receipt, or a proof that a replica is faulty. It checks the signatures offline"
-                + " against the public keys in group.yaml, and explains what the file does and does not prove.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class VerifyCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+                + " against the public keys in group.yaml, and explains what the file does and does not prove.")
+public final class VerifyCommand extends Subcommand {
     @Parameters(paramLabel = "FILE", description = "a receipt, a proof, or the group.yaml of a recovered group")
     private Path file;
 
@@ -65,7 +60,6 @@ public final class VerifyCommand implements Callable<Integer> {
         List<Mount> mounts = services.isEmpty() && config.services().isEmpty()
                 ? List.of()
                 : services.mounts(config.services(), config.genesis());
-        PrintWriter out = spec.commandLine().getOut();
         return check(config)
                 .match(
                         proven -> {
@@ -74,11 +68,11 @@ public final class VerifyCommand implements Callable<Integer> {
                                     config.chain(),
                                     mounts,
                                     new AddressBook(config.keys().names()));
-                            out.print(json ? report.json() : report.text());
+                            out().print(json ? report.json() : report.text());
                             return proven instanceof Proven.NeedsRetiredKeys ? ExitCode.UNPROVEN : ExitCode.OK;
                         },
                         reason -> {
-                            out.print(
+                            out().print(
                                     json
                                             ? ProofReport.refusalJson(reason)
                                             : "REFUSED: " + SafeText.line(reason) + ".\nThe file proves nothing.\n");
@@ -90,7 +84,6 @@ public final class VerifyCommand implements Callable<Integer> {
         if (json || !Files.isReadable(file)) {
             throw new UsageException("expected a readable group.yaml, which is checked without --json");
         }
-        PrintWriter out = spec.commandLine().getOut();
         Optional<String> reason;
         try {
             GroupConfig next = GroupConfig.load(file);
@@ -99,17 +92,17 @@ public final class VerifyCommand implements Callable<Integer> {
                     .orElse(Optional.of("it is not the successor of any group"));
             if (reason.isEmpty()) {
                 Succession proof = next.succession().orElseThrow();
-                out.print("VALID: group " + next.genesis().groupId().abbreviated() + " succeeds group "
+                out().print("VALID: group " + next.genesis().groupId().abbreviated() + " succeeds group "
                         + trusted.genesis().groupId().abbreviated() + ".\nIt continues after batch " + proof.sequence()
                         + ", with the consent of " + proof.authority() + ".\n");
                 String unsigned = next.genesis().charter().parties().isEmpty() ? "addresses and settings" : "addresses";
-                out.print("Its " + unsigned + " are not signed, so confirm them with the replicas' operators: "
+                out().print("Its " + unsigned + " are not signed, so confirm them with the replicas' operators: "
                         + next.addresses() + "\n");
             }
         } catch (GroupStartException e) {
             reason = Optional.of(String.valueOf(e.getMessage()));
         }
-        reason.ifPresent(why -> out.print("REFUSED: " + SafeText.line(why) + ".\nKeep your own group.yaml.\n"));
+        reason.ifPresent(why -> out().print("REFUSED: " + SafeText.line(why) + ".\nKeep your own group.yaml.\n"));
         return reason.isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
     }
 

@@ -1,14 +1,12 @@
 package org.kingcobra.cli.console;
 
 import com.google.protobuf.ByteString;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -19,27 +17,20 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "console",
         description = "Serves a read-only web console for a running group, on localhost. Open it in a browser"
-                + " to watch replica health, warnings, corrupt members, parties, proposals, payments and" + " sensors.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class ConsoleCommand implements Callable<Integer> {
+                + " to watch replica health, warnings, corrupt members, parties, proposals, payments and sensors.")
+public final class ConsoleCommand extends Subcommand {
     private static final int PORT_MAX = 65_535;
     private static final int TIMEOUT_SECONDS_MAX = 600;
-
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private GroupFileOptions group;
@@ -94,9 +85,7 @@ public final class ConsoleCommand implements Callable<Integer> {
                 ConsoleFeed feed = new ConsoleFeed(
                         client, config, seedKeys, Duration.ofSeconds(timeoutSeconds), showsProposalValues);
                 ConsoleServer server = new ConsoleServer(port, feed)) {
-            PrintWriter out = spec.commandLine().getOut();
-            out.print("The console is at " + server.url() + " until you press Ctrl-C.\n");
-            out.flush();
+            show("The console is at " + server.url() + " until you press Ctrl-C.");
             new CountDownLatch(1).await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

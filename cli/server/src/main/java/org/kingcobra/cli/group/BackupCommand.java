@@ -3,14 +3,12 @@ package org.kingcobra.cli.group;
 import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
@@ -18,25 +16,18 @@ import org.kingcobra.bft.internal.remote.LostGroup;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "backup",
         description = "Backs up a running group to a single file. The backup is signed by a quorum of replicas, and"
-                + " includes every command acknowledged so far. Restore it with 'kingcobra recover'.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class BackupCommand implements Callable<Integer> {
+                + " includes every command acknowledged so far. Restore it with 'kingcobra recover'.")
+public final class BackupCommand extends Subcommand {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
-
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private GroupFileOptions group;
@@ -83,7 +74,6 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException, InterruptedException {
         GroupConfig config = group.load();
-        PrintWriter err = spec.commandLine().getErr();
         if (from.isEmpty() && !histories.isEmpty()) {
             throw new UsageException("--history needs --from");
         }
@@ -101,30 +91,27 @@ public final class BackupCommand implements Callable<Integer> {
                                     List.of(from.get()),
                                     Optional.of(config),
                                     services.mounts(config.services(), config.genesis()))
-                            .convert(histories, file, warning -> err.println(SafeText.line(warning)));
-            spec.commandLine()
-                    .getOut()
-                    .print(SafeText.line(String.format(
-                                    Locale.ROOT,
-                                    "%s: %,d bytes, group %s, history %s, up to batch %d",
-                                    file,
-                                    backup.bytes(),
-                                    backup.group().abbreviated(),
-                                    backup.historyId().abbreviated(),
-                                    backup.sequence()))
-                            + "\n");
+                            .convert(histories, file, warning -> err().println(SafeText.line(warning)));
+            out().print(SafeText.line(String.format(
+                            Locale.ROOT,
+                            "%s: %,d bytes, group %s, history %s, up to batch %d",
+                            file,
+                            backup.bytes(),
+                            backup.group().abbreviated(),
+                            backup.historyId().abbreviated(),
+                            backup.sequence()))
+                    + "\n");
             if (from.isEmpty()
                     && config.historyId().isEmpty()
                     && new StatusAdvice(Clients.status(config, STATUS_TIMEOUT), Optional.empty())
                             .hasSeveralHistories()) {
-                err.println(
-                        "kingcobra: the replicas know of more than one history, and this backup may hold the wrong one."
-                                + " Keep the older backups, and run 'kingcobra status'");
+                warn("the replicas know of more than one history, and this backup may hold the wrong one."
+                        + " Keep the older backups, and run 'kingcobra status'");
                 return ExitCode.FOUND_WRONG;
             }
             return ExitCode.OK;
         } catch (IOException e) {
-            err.println(SafeText.line("kingcobra: no backup was written: " + RecoverCommand.describe(e)));
+            warn("no backup was written: " + RecoverCommand.describe(e));
             return ExitCode.GROUP_FAILED;
         }
     }

@@ -3,7 +3,6 @@ package org.kingcobra.cli.group;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
@@ -28,25 +26,18 @@ import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "convictions",
         description = "Lists the replicas that the group has proven to be faulty. A replica is convicted when its own"
                 + " signature proves a fault, such as a false answer. Each entry shows the offence, the time and"
-                + " the evidence.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class ConvictionsCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+                + " the evidence.")
+public final class ConvictionsCommand extends Subcommand {
     @Mixin
     private GroupFileOptions group;
 
@@ -81,8 +72,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
             if (proofs.isPresent()) {
                 writeProofs(proofs.get(), client, record, new GroupAuthority(client).chain(config.chain()));
             }
-            PrintWriter out = spec.commandLine().getOut();
-            out.print(isJson ? json(record, evidence) : text(record, evidence));
+            out().print(isJson ? json(record, evidence) : text(record, evidence));
             return record.convictedVoters().isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
         }
     }
@@ -97,7 +87,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
         for (Conviction conviction : record.convictions()) {
             Path file = folder.resolve("conviction-" + conviction.number() + ProofFile.EXTENSION);
             OutputFile.write(file, ProofFile.fetch(client, conviction, chain).toByteArray());
-            spec.commandLine().getErr().println(SafeText.line("kingcobra: wrote " + file));
+            warn("wrote " + file);
         }
     }
 

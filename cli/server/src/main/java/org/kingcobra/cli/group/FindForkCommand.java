@@ -2,14 +2,12 @@ package org.kingcobra.cli.group;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
@@ -18,12 +16,11 @@ import org.kingcobra.bft.verify.ForkAudit;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "find-fork",
@@ -31,8 +28,6 @@ import picocli.CommandLine.Spec;
                 + " decided different commands for the same position in the log, which requires more faulty"
                 + " replicas than the group tolerates. The command also identifies the replicas that signed"
                 + " conflicting votes.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         footer = {
             "",
             "The folders are only read, so the replicas may be running. Pass as many folders as you can.",
@@ -40,11 +35,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 if no fault is found, 1 for a fork or a faulty replica,%n2 for invalid usage"
                     + " or if there is nothing to compare."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class FindForkCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+public final class FindForkCommand extends Subcommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "FOLDER",
@@ -79,13 +70,12 @@ public final class FindForkCommand implements Callable<Integer> {
             throw new UsageException(SafeText.line("nothing was audited: " + RecoverCommand.describe(e)));
         }
         AuditReport report = new AuditReport(audit, writeProofs(audit));
-        PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            report.printJson(out);
+            report.printJson(out());
         } else {
-            report.lines().forEach(line -> out.print(SafeText.line(line) + "\n"));
+            report.lines().forEach(line -> out().print(SafeText.line(line) + "\n"));
         }
-        out.flush();
+        out().flush();
         if (!audit.forks().isEmpty() || !audit.faulty().isEmpty()) {
             return ExitCode.FOUND_WRONG;
         }

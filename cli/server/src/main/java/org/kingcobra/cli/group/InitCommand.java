@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableMap;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Consortium;
@@ -25,25 +23,18 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "init",
         description = "Creates the configuration file, group.yaml, for a new group. For a group with a single owner, it"
                 + " also generates all private keys. For a group of independent parties, each party first runs"
-                + " 'kingcobra party', and you pass the resulting cards with --cards.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class InitCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+                + " 'kingcobra party', and you pass the resulting cards with --cards.")
+public final class InitCommand extends Subcommand {
     @Mixin
     private NewGroupOptions target;
 
@@ -109,28 +100,24 @@ public final class InitCommand implements Callable<Integer> {
         GroupConfig config = parties.found(target.rules().orElseGet(GroupConfig.Rules::defaults), all, target.folder);
         Files.createDirectories(target.folder);
         config.save(file);
-        PrintWriter out = spec.commandLine().getOut();
-        CardOptions.describe(config.genesis(), parties).forEach(line -> out.print(SafeText.line(line) + "\n"));
-        out.print("Wrote " + file + ". Compare the whole id with each party, over a channel that you trust.\n");
+        CardOptions.describe(config.genesis(), parties).forEach(line -> out().print(SafeText.line(line) + "\n"));
+        out().print("Wrote " + file + ". Compare the whole id with each party, over a channel that you trust.\n");
         return ExitCode.OK;
     }
 
     private int bootstrapAlone(String choice) throws UsageException {
         GroupConfig config = create(choice);
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(config.genesis() + " replicas, which tolerates "
+        out().print(config.genesis() + " replicas, which tolerates "
                 + config.genesis().size().f() + " faulty: " + target.folder.resolve(GroupConfig.FILE_NAME) + "\n");
         config.addresses()
-                .forEach((id, address) -> out.print((config.chain().newest().isStandby(id) ? "standby " : "replica ")
+                .forEach((id, address) -> out().print((config.chain().newest().isStandby(id) ? "standby " : "replica ")
                         + id + " at " + address + " needs that file and " + config.keyFile("replica-" + id) + "\n"));
-        out.print("client keys: " + String.join(", ", config.keys().names().keySet()) + "\n");
-        out.print(
-                "You hold every key, so you can forge any receipt. Parties that distrust each other use init --cards.\n");
+        out().print("client keys: " + String.join(", ", config.keys().names().keySet()) + "\n");
+        out().print(
+                        "You hold every key, so you can forge any receipt. Parties that distrust each other use init --cards.\n");
         config.keys()
                 .passwordWarning(GroupConfig.AUTHORITY)
-                .ifPresent(warning -> spec.commandLine()
-                        .getErr()
-                        .println("kingcobra: " + warning + ". The same holds for the other key files"));
+                .ifPresent(warning -> warn(warning + ". The same holds for the other key files"));
         return ExitCode.OK;
     }
 

@@ -13,7 +13,6 @@ import org.kingcobra.bft.model.GroupSize;
 import picocli.CommandLine.Option;
 
 /** The options for a new group's output folder and its replicas' addresses. */
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class NewGroupOptions {
     private static final int DEFAULT_REPLICAS = 4;
     private static final int DEFAULT_PORT = 7_400;

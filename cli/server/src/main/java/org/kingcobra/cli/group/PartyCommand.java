@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
@@ -16,12 +15,11 @@ import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "party",
@@ -31,14 +29,8 @@ import picocli.CommandLine.Spec;
                     + " its public keys and its address: send it to the others for init, recover or 'govern admit'.",
             "If the folder already contains authority.p12, or authority.pub for a key in an SSH agent,"
                     + " that key is reused."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class PartyCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+        })
+public final class PartyCommand extends Subcommand {
     @Parameters(
             paramLabel = "NAME",
             description = "the party's name, which consists of lower-case letters, digits and hyphens")
@@ -95,15 +87,12 @@ public final class PartyCommand implements Callable<Integer> {
         } catch (IOException | GroupStartException e) {
             throw new UsageException(SafeText.line("cannot write to " + folder + ": " + RecoverCommand.describe(e)));
         }
-        spec.commandLine()
-                .getOut()
-                .print("Send " + file + " to the other parties. It holds no secret.\n"
-                        + (hasKey
-                                ? ""
-                                : "Keep a copy of " + keys.keyFile(GroupConfig.AUTHORITY)
-                                        + " on another disk: a recovery needs it.\n"));
-        keys.passwordWarning(KeyFolder.REPLICA)
-                .ifPresent(warning -> spec.commandLine().getErr().println("kingcobra: " + warning));
+        out().print("Send " + file + " to the other parties. It holds no secret.\n"
+                + (hasKey
+                        ? ""
+                        : "Keep a copy of " + keys.keyFile(GroupConfig.AUTHORITY)
+                                + " on another disk: a recovery needs it.\n"));
+        keys.passwordWarning(KeyFolder.REPLICA).ifPresent(this::warn);
         return ExitCode.OK;
     }
 }

@@ -10,7 +10,6 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Durability;
@@ -21,31 +20,23 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.monitor.MonitorServer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "replica",
         description = "Runs one replica of a group, until the process is stopped. Run it on each host, after 'kingcobra"
                 + " init' has created group.yaml. On SIGTERM the replica shuts down gracefully: a leader first"
-                + " hands over to another replica.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class ReplicaCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+                + " hands over to another replica.")
+public final class ReplicaCommand extends Subcommand {
     @Mixin
     private GroupFileOptions group;
 
@@ -267,13 +258,11 @@ public final class ReplicaCommand implements Callable<Integer> {
             say("is ready");
         }
         Optional<String> failure = server.awaitStop();
-        failure.ifPresent(reason -> spec.commandLine()
-                .getErr()
-                .println(SafeText.line("kingcobra: replica " + id + " has stopped: " + reason)));
+        failure.ifPresent(reason -> warn("replica " + id + " has stopped: " + reason));
         return failure.isPresent() ? ExitCode.GROUP_FAILED : ExitCode.OK;
     }
 
     private void say(String what) {
-        spec.commandLine().getOut().append("replica " + id + " " + what + "\n").flush();
+        show("replica " + id + " " + what);
     }
 }

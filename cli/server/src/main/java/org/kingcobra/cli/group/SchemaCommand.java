@@ -1,6 +1,5 @@
 package org.kingcobra.cli.group;
 
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ProtoFile;
@@ -8,24 +7,17 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "schema",
         description = "Prints the Protocol Buffers schema (.proto file) of your services. Use it to generate types for"
-                + " other languages. It reads the classes of --service; for a running group, use 'client schema'.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class SchemaCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+                + " other languages. It reads the classes of --service; for a running group, use 'client schema'.")
+public final class SchemaCommand extends Subcommand {
     @Mixin
     private ServiceOptions services;
 
@@ -51,7 +43,7 @@ public final class SchemaCommand implements Callable<Integer> {
         if (schema.entries().isEmpty()) {
             throw new UsageException("nothing to print: specify a typed service with a command, a query or an event");
         }
-        spec.commandLine().getOut().print(GroupFileOptions.checked(() -> ProtoFile.print(schema, packageName)));
+        out().print(GroupFileOptions.checked(() -> ProtoFile.print(schema, packageName)));
         return ExitCode.OK;
     }
 }

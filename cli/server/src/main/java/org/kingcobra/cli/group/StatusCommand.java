@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,27 +35,20 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.ServiceHealth;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "status",
         description = "Shows the health of a running group. It reports each replica's state, the current leader and how"
-                + " many more replicas may fail, and suggests a remedy for each problem.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class StatusCommand implements Callable<Integer> {
+                + " many more replicas may fail, and suggests a remedy for each problem.")
+public final class StatusCommand extends Subcommand {
     private static final int POLL_MILLIS = 500;
-
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private GroupFileOptions group;
@@ -155,7 +147,6 @@ public final class StatusCommand implements Callable<Integer> {
                 .count();
         long left = tolerated < 0 ? tolerated : Math.max(0, tolerated - readyButUnsound);
         String services = tolerated < 0 ? "" : ServiceLines.of(status);
-        PrintWriter out = spec.commandLine().getOut();
         if (isJson) {
             Json json = new Json(
                     "kingcobra.status",
@@ -168,12 +159,12 @@ public final class StatusCommand implements Callable<Integer> {
                     detections.all(),
                     hasReadDetections,
                     Stream.concat(services.lines(), notes.stream()).toList());
-            out.print(JsonOutput.of(json) + "\n");
+            out().print(JsonOutput.of(json) + "\n");
         } else {
-            printTable(out, status, convicted);
-            out.print(services);
-            notes.forEach(line -> out.print(SafeText.line(line) + "\n"));
-            out.print(ready + " of " + status.replicas().size() + " ready; "
+            printTable(out(), status, convicted);
+            out().print(services);
+            notes.forEach(line -> out().print(SafeText.line(line) + "\n"));
+            out().print(ready + " of " + status.replicas().size() + " ready; "
                     + (tolerated < 0
                             ? "the group needs " + status.size().responsive()
                             : "faults still tolerated: " + left)

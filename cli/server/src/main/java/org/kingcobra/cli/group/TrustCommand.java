@@ -1,18 +1,16 @@
 package org.kingcobra.cli.group;
 
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.http.HttpGateway;
 import org.kingcobra.http.internal.OpenApi;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "trust",
@@ -22,14 +20,8 @@ import picocli.CommandLine.Spec;
                     + " the gateway.",
             "Generate it from your own group.yaml. Never accept it from a gateway, which could substitute"
                     + " its own keys."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class TrustCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+        })
+public final class TrustCommand extends Subcommand {
     @Mixin
     private GroupFileOptions group;
 
@@ -43,7 +35,7 @@ public final class TrustCommand implements Callable<Integer> {
     public Integer call() throws UsageException {
         try (Client client = reader.connect(group.load(), Duration.ofMinutes(1))) {
             String text = printsOpenApi ? OpenApi.of(Describe.ask(client)) : HttpGateway.trustFile(client);
-            spec.commandLine().getOut().print(text + "\n");
+            out().print(text + "\n");
             return ExitCode.OK;
         }
     }

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.Engines;
 import org.kingcobra.cli.fuse.MeasuredField;
@@ -22,15 +22,12 @@ import org.kingcobra.demo.Population;
 import org.kingcobra.demo.StrategyResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "demo",
         description = "Runs a demonstration in which a group detects corrupt participants. It simulates a market with"
                 + " cheating traders, faulty sensors and a tampered replica, and requires no setup.",
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "By default it narrates a short scenario.%nWith --members, --corrupt or --rounds it runs a"
@@ -39,8 +36,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 if every invariant holds, 1 if one is violated or an input line is malformed,"
                     + " 2 for invalid usage, 3 if the group fails."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class DemoCommand implements Callable<Integer> {
+public final class DemoCommand extends Subcommand {
     private static final int DEFAULT_MEMBERS = 257;
     private static final double DEFAULT_CORRUPT = 0.25;
     private static final int DEFAULT_ROUNDS = 75;
@@ -48,9 +44,6 @@ public final class DemoCommand implements Callable<Integer> {
 
     /** A round is an hour, and a sentence ends after 30 days. */
     private static final int ROUNDS_MAX = 700;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--seed",
@@ -130,7 +123,7 @@ public final class DemoCommand implements Callable<Integer> {
             expect(!isReadings(html), "--html would overwrite --readings: choose another file");
         }
         long startNanos = System.nanoTime();
-        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+        ProgressPrinter progress = new ProgressPrinter(err());
         MeasuredField measured = measured(progress);
         Population population = isAtScale ? castAtScale() : Population.story(seed, measured.field());
         try (Cloud cloud = local ? Cloud.inThisThread(population) : Cloud.onGroup(population, wantedEngine)) {
@@ -141,15 +134,13 @@ public final class DemoCommand implements Callable<Integer> {
             List<StrategyResult> strategies = disputed != null || (isAtScale && !skipsStrategies)
                     ? StrategyResult.ofAll(seed, (int) Math.round(1_000 * share))
                     : List.of();
-            spec.commandLine()
-                    .getOut()
-                    .print(
+            out().print(
                             json
                                     ? DemoJson.of(population, report, strategies)
                                     : DemoText.of(population, report, strategies));
-            spec.commandLine().getOut().flush();
+            out().flush();
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-            spec.commandLine().getErr().println("kingcobra: played in " + millis + " ms");
+            warn("played in " + millis + " ms");
             return report.allHold() && !measured.malformed() ? ExitCode.OK : ExitCode.FOUND_WRONG;
         }
     }
@@ -182,7 +173,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private MeasuredField measured(ProgressPrinter progress) throws UsageException {
         if (readings != null) {
-            return MeasuredField.read(readings, columns, spec.commandLine().getErr()::println, progress);
+            return MeasuredField.read(readings, columns, err()::println, progress);
         }
         expect(columns.areDefault(), "the options for columns and rows need a file: add --readings FILE");
         return MeasuredField.NONE;

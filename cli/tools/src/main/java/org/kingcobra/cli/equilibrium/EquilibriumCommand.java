@@ -2,7 +2,6 @@ package org.kingcobra.cli.equilibrium;
 
 import com.google.common.collect.Lists;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,13 +10,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.equilibrium.MarketFile.NamedMarket;
 import org.kingcobra.cli.table.SourceFile;
@@ -28,17 +27,13 @@ import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "equilibrium",
         description = "Computes the equilibrium prices of a linear Fisher market. From the buyers' budgets and"
                 + " utilities, it derives the prices, the allocation of goods, and a verified certificate of the"
                 + " solution.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         footer = {
             "",
             "A market in JSON has a utility matrix, or zero-based [buyer, good, utility] entries:",
@@ -49,8 +44,7 @@ import picocli.CommandLine.Spec;
             "Or it has the columns buyer,good,utility,budget and optionally supply.",
             "See docs/reference/economy.md."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class EquilibriumCommand implements Callable<Integer> {
+public final class EquilibriumCommand extends Subcommand {
     private static final int ROWS_SHOWN = 12;
     private static final long RANDOM_UTILITIES_MAX = 4_000_000;
 
@@ -124,9 +118,6 @@ public final class EquilibriumCommand implements Callable<Integer> {
         }
     }
 
-    @Spec
-    private CommandSpec spec;
-
     @Option(
             names = "--input",
             paramLabel = "FILE",
@@ -160,17 +151,17 @@ public final class EquilibriumCommand implements Callable<Integer> {
     @Override
     public Integer call() throws UsageException {
         List<NamedMarket> markets = markets();
-        PrintWriter out = spec.commandLine().getOut();
         if (json) {
             List<CaseJson> cases = markets.stream()
                     .map(market -> caseJson(market, solve(market)))
                     .toList();
-            out.print(JsonOutput.of(new Json("kingcobra.equilibrium", 1, cases)) + "\n");
+            out().print(JsonOutput.of(new Json("kingcobra.equilibrium", 1, cases)) + "\n");
         } else {
-            out.print(
-                    markets.stream().map(market -> text(market, solve(market))).collect(Collectors.joining("\n")));
+            out().print(markets.stream()
+                    .map(market -> text(market, solve(market)))
+                    .collect(Collectors.joining("\n")));
         }
-        out.flush();
+        out().flush();
         return ExitCode.OK;
     }
 
@@ -200,7 +191,7 @@ public final class EquilibriumCommand implements Callable<Integer> {
 
     private NamedMarket readTable(SourceFile file) throws UsageException {
         MarketTable table = new MarketTable(Table.of(file, tableOptions), buyerColumn, budgetColumn);
-        spec.commandLine().getErr().println("kingcobra: read as: " + SafeText.line(table.description()));
+        err().println("kingcobra: read as: " + SafeText.line(table.description()));
         return table.read();
     }
 
@@ -209,9 +200,7 @@ public final class EquilibriumCommand implements Callable<Integer> {
         Set<String> ignored = new TreeSet<>();
         List<NamedMarket> markets = MarketFile.read(file, ignored::add);
         if (!ignored.isEmpty()) {
-            spec.commandLine()
-                    .getErr()
-                    .println(SafeText.line("kingcobra: ignored fields: " + String.join(", ", ignored)));
+            warn("ignored fields: " + String.join(", ", ignored));
         }
         return markets;
     }

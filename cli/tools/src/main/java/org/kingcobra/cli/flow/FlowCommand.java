@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.TimeText;
 import org.kingcobra.mac.economy.flow.FlowWindows;
@@ -31,22 +31,14 @@ import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.picture.HtmlReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "flow",
         description = "Analyses the flow of money in a ledger or a table of payments. It reports hubs, bottlenecks"
                 + " (minimum cuts), cycles, inequality and signs of hidden money.",
-        footer = "%nTry: kingcobra analyse flow --sample --html report.html",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class FlowCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+        footer = "%nTry: kingcobra analyse flow --sample --html report.html")
+public final class FlowCommand extends Subcommand {
     @Mixin
     private PaymentSource input;
 
@@ -153,12 +145,12 @@ public final class FlowCommand implements Callable<Integer> {
                     Files.writeString(svg.get().resolve(picture.getKey() + ".svg"), picture.getValue());
                 }
             }
-            spec.commandLine().getOut().print(json ? report.json() : report.text());
+            out().print(json ? report.json() : report.text());
             return input.warnings() == 0 && trails.gaps() == 0 ? ExitCode.OK : ExitCode.FOUND_WRONG;
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
         } catch (IOException e) {
-            spec.commandLine().getErr().println(SafeText.line("kingcobra: cannot write the pictures: " + e));
+            warn("cannot write the pictures: " + e);
             return ExitCode.GROUP_FAILED;
         }
     }

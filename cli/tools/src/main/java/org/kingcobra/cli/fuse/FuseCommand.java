@@ -1,15 +1,13 @@
 package org.kingcobra.cli.fuse;
 
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.fusion.BrooksIyengar;
@@ -19,15 +17,12 @@ import org.kingcobra.fusion.FusionWorkspace;
 import org.kingcobra.fusion.HalfWidth;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "fuse",
         description = "Combines the readings of redundant sensors, and identifies faulty sensors. It applies"
                 + " Brooks-Iyengar sensor fusion to each round of readings in a file.",
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "The input table has either one row per reading, or one row per round with a column per"
@@ -50,11 +45,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 whatever the fusion results, 1 for a malformed line or a round label%nthat"
                     + " stands for several rounds, 2 for invalid usage, 3 if the group fails."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class FuseCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
+public final class FuseCommand extends Subcommand {
     @Option(
             names = "--input",
             required = true,
@@ -103,13 +94,12 @@ public final class FuseCommand implements Callable<Integer> {
             throw new UsageException("--local starts no group: remove --engine");
         }
         Optional<String> wantedEngine = Engines.wanted(engine);
-        PrintWriter err = spec.commandLine().getErr();
-        try (Table table = options.open(input, new ProgressPrinter(err))) {
+        try (Table table = options.open(input, new ProgressPrinter(err()))) {
             ReadingsFile file = new ReadingsFile(table, options.wanted());
-            say("read as: " + file.description());
-            FileProfile profile = FileProfile.of(file, err::println);
+            warn("read as: " + file.description());
+            FileProfile profile = FileProfile.of(file, err()::println);
             if (!profile.silent().isEmpty()) {
-                say("no readings of " + Table.quoted(profile.silent())
+                warn("no readings of " + Table.quoted(profile.silent())
                         + ", which counts as silent in every round; --where leaves it out");
             }
             if (tau == null || file.lacksHalfWidth()) {
@@ -117,10 +107,6 @@ public final class FuseCommand implements Callable<Integer> {
             }
             return fuse(file, profile, parameters(profile, tau), wantedEngine);
         }
-    }
-
-    private void say(String line) {
-        spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
     }
 
     private FusionParameters parameters(FileProfile profile, int faulty) throws UsageException {
@@ -138,14 +124,14 @@ public final class FuseCommand implements Callable<Integer> {
         FuseAdvice advice = new FuseAdvice(parameters);
         HalfWidthAdvice widths = new HalfWidthAdvice(parameters.tau(), scale, profile.resolution());
         FaultSummary faults = new FaultSummary(parameters.tau(), profile.sensors());
-        FusedRowPrinter printer = new FusedRowPrinter(spec.commandLine().getOut(), scale, json);
+        FusedRowPrinter printer = new FusedRowPrinter(out(), scale, json);
         FusedRow.Sink rows = row -> {
             printer.row(row);
             advice.row(row);
             faults.row(row);
         };
         RoundReader.Rounds reader =
-                new RoundReader(file, profile, options.rules(), parameters.tau(), scale).rounds(roster, this::say);
+                new RoundReader(file, profile, options.rules(), parameters.tau(), scale).rounds(roster, this::warn);
         RoundReader.Rounds rounds = fusion -> reader.forEach(round -> {
             advice.round(round);
             widths.round(round);
@@ -164,9 +150,9 @@ public final class FuseCommand implements Callable<Integer> {
                         .interval(advice)
                         .map(length -> "; they report at different times: add --every " + length)
                         .orElse("");
-        faults.lines().forEach(this::say);
-        advice.lines(together).forEach(this::say);
-        widthLine(file, widths, advice.lacksQuorum() || faults.hasAlarm()).ifPresent(this::say);
+        faults.lines().forEach(this::warn);
+        advice.lines(together).forEach(this::warn);
+        widthLine(file, widths, advice.lacksQuorum() || faults.hasAlarm()).ifPresent(this::warn);
         return profile.isMalformed() || advice.isLabelAtFault() ? ExitCode.FOUND_WRONG : ExitCode.OK;
     }
 

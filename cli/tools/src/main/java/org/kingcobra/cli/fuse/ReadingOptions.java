@@ -18,7 +18,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that interpret a file of readings. They are the same for every subcommand that reads one. */
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class ReadingOptions {
     private static final Pattern SPAN = Pattern.compile("([1-9][0-9]{0,4})(ms|s|m|h|d)");
     private static final long SPAN_NANOS_MAX = TimeUnit.DAYS.toNanos(366);

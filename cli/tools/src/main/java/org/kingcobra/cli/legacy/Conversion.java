@@ -33,7 +33,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** One run of a command that reads old files: its inputs, its outputs, and one report that prints as text or as JSON. */
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class Conversion {
     private static final int FILE_BYTES_MAX = 64 << 20;
     private static final int SCHEMA_VERSION = 1;

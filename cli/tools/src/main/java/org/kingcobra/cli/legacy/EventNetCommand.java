@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.time.CausalGraph;
 import org.kingcobra.bft.time.EventNetText;
 import org.kingcobra.bft.time.EventStamp;
 import org.kingcobra.bft.time.NetEvent;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.legacy.Conversion.Table;
 import picocli.CommandLine.Command;
@@ -25,10 +25,8 @@ import picocli.CommandLine.Parameters;
         name = "eventnet",
         description = "Sorts a graph of events in causal order, and computes each event's Lamport clock and vector"
                 + " clock.",
-        mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 1 if a line is rejected, the edges form a cycle, or the files disagree."})
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class EventNetCommand implements Callable<Integer> {
+public final class EventNetCommand extends Subcommand {
     @Parameters(
             paramLabel = "EDGES",
             description = "the edges of the graph: a file with lines of the form 'cause,effect'")

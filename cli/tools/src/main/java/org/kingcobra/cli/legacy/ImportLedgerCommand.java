@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.kingcobra.bft.time.EventNetText;
 import org.kingcobra.bft.time.EventNetText.Lines;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.legacy.Conversion.Table;
 import org.kingcobra.mac.CoinText;
@@ -25,10 +25,8 @@ import picocli.CommandLine.Parameters;
         name = "import-ledger",
         description = "Validates and converts a ledger in the legacy HyperLedger text format of KingCobra's design"
                 + " notes. It checks that each payer owned the coin that it spent.",
-        mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 1 if a line is rejected or the edges file differs."})
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class ImportLedgerCommand implements Callable<Integer> {
+public final class ImportLedgerCommand extends Subcommand {
     @Parameters(
             paramLabel = "FILE",
             description = "a file with lines of the form commodity:buy:#uuid:denomination - buyer,seller -"

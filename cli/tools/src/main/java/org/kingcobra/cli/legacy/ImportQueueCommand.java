@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.legacy.Conversion.Table;
 import org.kingcobra.market.LegacyImport;
@@ -21,10 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import-queue",
         description = "Validates a legacy queue file of 256-byte records, and removes duplicate messages.",
-        mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 1 if a record is malformed or reuses an id for other content."})
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class ImportQueueCommand implements Callable<Integer> {
+public final class ImportQueueCommand extends Subcommand {
     @Parameters(paramLabel = "FILE", description = "a REQUEST_REPLY.queue file")
     private Path input;
 

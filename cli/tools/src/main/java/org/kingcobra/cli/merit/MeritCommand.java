@@ -1,5 +1,6 @@
 package org.kingcobra.cli.merit;
 
+import org.kingcobra.cli.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -46,8 +47,6 @@ import picocli.CommandLine.Spec;
         name = "merit",
         description = "Ranks members by reputation (merit), based on their ratings of each other. Trust and blame"
                 + " spread along the ratings, starting from the members that you specify with --seeds.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         footer = {
             "",
             "The table has the columns rater,ratee,rating,time. A rating is a number from -10 to 10.",
@@ -57,12 +56,8 @@ import picocli.CommandLine.Spec;
             "",
             "Exit status: 0 on success, 2 for invalid usage or a malformed row."
         })
-@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class MeritCommand implements Callable<Integer> {
+public final class MeritCommand extends Subcommand {
     private static final Pattern SPAN = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)([smhd])");
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--ratings",
@@ -140,7 +135,7 @@ public final class MeritCommand implements Callable<Integer> {
         }
         try (Table table = Table.open(ratings.orElseThrow(), tableOptions)) {
             RatingsTable file = new RatingsTable(table, columns, mayFade());
-            say("read as: " + file.description());
+            warn("read as: " + file.description());
             List<Citation<String>> citations = file.read();
             print(report(citations, time(file, citations), halfLifeMillis));
             return ExitCode.OK;
@@ -237,15 +232,15 @@ public final class MeritCommand implements Callable<Integer> {
                 Merit.of(citations, seeds, time.map(Instant::toEpochMilli).orElse(0L), halfLifeMillis);
         merit.fadedAgeMillis()
                 .ifPresent(
-                        age -> say("all merit has faded, because the seeds' ratings keep less than 1 % of their weight:"
+                        age -> warn("all merit has faded, because the seeds' ratings keep less than 1 % of their weight:"
                                 + " give a longer half-life, such as --half-life "
                                 + (TimeUnit.MILLISECONDS.toDays(age) + 1)
                                 + "d or --half-life never"));
         if (!merit.silentSeeds().isEmpty()) {
-            say("no trust flows from " + Table.quoted(merit.silentSeeds())
+            warn("no trust flows from " + Table.quoted(merit.silentSeeds())
                     + ": no positive rating of theirs counts at that time");
         }
-        ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+        ProgressPrinter progress = new ProgressPrinter(err());
         Optional<Explanation<String>> explained = explain.map(merit::explain);
         List<Score<String>> scores = explained
                 .map(one -> List.of(one.score()))
@@ -255,16 +250,12 @@ public final class MeritCommand implements Callable<Integer> {
     }
 
     private void print(MeritReport report) throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            report.printJson(out);
+            report.printJson(out());
         } else {
-            report.printText(out, top);
+            report.printText(out(), top);
         }
-        out.flush();
+        out().flush();
     }
 
-    private void say(String line) {
-        spec.commandLine().getErr().println("kingcobra: " + SafeText.line(line));
-    }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The command {@code history}, with the option {@code --tables}. */
-@Command(name = "history", sortOptions = false)
+@Command(name = "history")
 public final class TabledHistoryCommand extends HistoryCommand {
     @Option(
             names = "--tables",
