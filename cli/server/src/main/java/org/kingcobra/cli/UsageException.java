@@ -5,4 +5,11 @@ public final class UsageException extends Exception {
     public UsageException(String message) {
         super(message);
     }
+
+    /** Rejects the options unless the condition holds. The text completes "expected ...". */
+    public static void expect(boolean condition, String expected) throws UsageException {
+        if (!condition) {
+            throw new UsageException("invalid options: expected " + expected);
+        }
+    }
 }

@@ -2,6 +2,7 @@ package org.kingcobra.cli.bench;
 
 import static java.util.Objects.requireNonNullElse;
 
+import static org.kingcobra.cli.UsageException.expect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -174,9 +175,4 @@ final class LoadOptions {
         }
     }
 
-    private static void expect(boolean condition, String expected) throws UsageException {
-        if (!condition) {
-            throw new UsageException("invalid options: expected " + expected);
-        }
-    }
 }

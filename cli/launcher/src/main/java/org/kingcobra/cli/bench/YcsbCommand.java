@@ -3,6 +3,7 @@ package org.kingcobra.cli.bench;
 import static org.kingcobra.bench.ycsb.YcsbJvmMain.JRAFT;
 import static org.kingcobra.bench.ycsb.YcsbJvmMain.KINGCOBRA;
 
+import static org.kingcobra.cli.UsageException.expect;
 import org.kingcobra.cli.Subcommand;
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Ints;
@@ -184,11 +185,6 @@ final class YcsbCommand extends Subcommand {
         }
     }
 
-    private static void expect(boolean condition, String expected) throws UsageException {
-        if (!condition) {
-            throw new UsageException("invalid options: expected " + expected);
-        }
-    }
 
     private BenchJvm start(String system, String classPath) {
         List<String> arguments = new ArrayList<>(List.of(system));

@@ -17,30 +17,20 @@ import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.GroupFileOptions;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that name the group and the signing key. */
 final class ConnectionOptions {
     private static final Duration LOCK_POLL = Duration.ofMillis(50);
 
-    @Option(
-            names = "--config",
-            paramLabel = "FILE",
-            defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
-            description = "the group's configuration file (default: KINGCOBRA_CONFIG, or group/group.yaml)")
-    Path file;
-
-    @Option(
-            names = "--keys",
-            paramLabel = "DIR",
-            description = "the folder that contains the key files (default: the folder of --config)")
-    private @Nullable Path keys;
+    @Mixin
+    private GroupFileOptions group;
 
     @Option(
             names = "--as",
@@ -69,12 +59,7 @@ final class ConnectionOptions {
     }
 
     GroupConfig config() throws UsageException {
-        try {
-            GroupConfig config = GroupConfig.load(file);
-            return keys == null ? config : config.withKeyFolder(keys);
-        } catch (GroupStartException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        return group.load();
     }
 
     /** Does the work, or throws {@link NotSentException} if the group does not answer within the timeout. */
@@ -89,7 +74,7 @@ final class ConnectionOptions {
 
     /** Without {@code --as}, a party signs with its own key. A gateway must not call this, because it signs for other people. */
     void preferPartyKey() throws UsageException {
-        if (signer == null && Files.exists(file)) {
+        if (signer == null && Files.exists(group.file())) {
             signer = config().partyKeyName().orElse(null);
         }
     }
@@ -130,11 +115,7 @@ final class ConnectionOptions {
     }
 
     static Identity identity(GroupConfig config, String name) throws UsageException {
-        try {
-            return config.identity(name);
-        } catch (GroupStartException | IllegalArgumentException e) {
-            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
-        }
+        return GroupFileOptions.checked(() -> config.identity(name));
     }
 
     /** Lets processes take turns at a file. A read-only folder has no locks. */

@@ -1,8 +1,8 @@
 package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.cli.client.Interpreter.ask;
 import static org.kingcobra.cli.client.Interpreter.number;
+import static org.kingcobra.cli.client.Interpreter.value;
 
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -51,7 +50,7 @@ record FusionVerbs(Client fusion, AddressBook names) {
                 HalfWidth.parse(words.get(3)),
                 tau,
                 sensors);
-        return plan(new CreateChannel(words.get(0), rules), "sensors=" + sensors.size() + " tau=" + tau);
+        return new Plan(new CreateChannel(words.get(0), rules), "sensors=" + sensors.size() + " tau=" + tau);
     }
 
     /** Reads {@code KEY}, {@code NAME=KEY} or {@code NAME,NAME@BRIDGE}. */
@@ -70,24 +69,20 @@ record FusionVerbs(Client fusion, AddressBook names) {
 
     Plan reading(List<String> words) {
         SensorValue value = SensorValue.of(words.get(1), decimal(words.get(2)));
-        return plan(new SubmitValues(words.get(0), List.of(value)), "sensor=" + value.sensor());
+        return new Plan(new SubmitValues(words.get(0), List.of(value)), "sensor=" + value.sensor());
     }
 
     Plan exclude(List<String> words) {
-        return plan(new ExcludeSensor(words.get(0), words.get(1)), "excluded=" + SafeText.line(words.get(1)));
+        return new Plan(new ExcludeSensor(words.get(0), words.get(1)), "excluded=" + SafeText.line(words.get(1)));
     }
 
     Plan include(List<String> words) {
-        return plan(new IncludeSensor(words.get(0), words.get(1)), "included=" + SafeText.line(words.get(1)));
+        return new Plan(new IncludeSensor(words.get(0), words.get(1)), "included=" + SafeText.line(words.get(1)));
     }
 
     Plan halfWidth(List<String> words) {
         HalfWidth half = HalfWidth.parse(words.get(1));
-        return plan(new SetHalfWidth(words.get(0), half), "half-width=" + half);
-    }
-
-    private static Plan plan(Command<?> command, String text) {
-        return new Plan(NamedRequest.TAG, NamedRequest.payloadOf(command), text);
+        return new Plan(new SetHalfWidth(words.get(0), half), "half-width=" + half);
     }
 
     /** The status of a value that does not count. */
@@ -99,10 +94,10 @@ record FusionVerbs(Client fusion, AddressBook names) {
     }
 
     Plan fuse(List<String> words) {
-        FusionConfig config = value(ask(fusion.submit(new GetChannel(words.get(0)))));
+        FusionConfig config = value(fusion.submit(new GetChannel(words.get(0))));
         ClosedRound round = words.size() > 1
-                ? value(ask(fusion.submit(new GetRound(words.get(0), number("a round", words.get(1), 0)))))
-                : value(ask(fusion.submit(new GetLatest(words.get(0), 1, Optional.empty())))).stream()
+                ? value(fusion.submit(new GetRound(words.get(0), number("a round", words.get(1), 0))))
+                : value(fusion.submit(new GetLatest(words.get(0), 1, Optional.empty()))).stream()
                         .findFirst()
                         .orElseThrow(() -> new RefusedException("ROUND_STILL_OPEN no round has closed yet"));
         if (round.epoch() != config.epoch()) {
@@ -141,11 +136,5 @@ record FusionVerbs(Client fusion, AddressBook names) {
                 "expected a period such as 0.5s, 10s, 5m or 1h, got %s",
                 SafeText.of(text));
         return Duration.parse("PT" + text);
-    }
-
-    private static <T> T value(Answer<T> answer) {
-        return answer.value()
-                .orElseThrow(() ->
-                        new RefusedException(Interpreter.reason(answer.status().name(), answer.explanation())));
     }
 }

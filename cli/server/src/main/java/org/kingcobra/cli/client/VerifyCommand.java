@@ -1,16 +1,13 @@
 package org.kingcobra.cli.client;
 
-import org.kingcobra.cli.Subcommand;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
@@ -21,13 +18,13 @@ import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.GroupFileOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "verify",
@@ -53,7 +50,7 @@ public final class VerifyCommand extends Subcommand {
 
     @Override
     public Integer call() throws UsageException {
-        GroupConfig config = config();
+        GroupConfig config = GroupFileOptions.checked(() -> GroupConfig.load(configFile));
         if (file.toString().endsWith(".yaml")) {
             return checkSuccessor(config);
         }
@@ -73,9 +70,10 @@ public final class VerifyCommand extends Subcommand {
                         },
                         reason -> {
                             out().print(
-                                    json
-                                            ? ProofReport.refusalJson(reason)
-                                            : "REFUSED: " + SafeText.line(reason) + ".\nThe file proves nothing.\n");
+                                            json
+                                                    ? ProofReport.refusalJson(reason)
+                                                    : "REFUSED: " + SafeText.line(reason)
+                                                            + ".\nThe file proves nothing.\n");
                             return ExitCode.FOUND_WRONG;
                         });
     }
@@ -104,14 +102,6 @@ public final class VerifyCommand extends Subcommand {
         }
         reason.ifPresent(why -> out().print("REFUSED: " + SafeText.line(why) + ".\nKeep your own group.yaml.\n"));
         return reason.isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
-    }
-
-    private GroupConfig config() throws UsageException {
-        try {
-            return GroupConfig.load(configFile);
-        } catch (GroupStartException e) {
-            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
-        }
     }
 
     /** Reads a receipt or a proof, and one byte more than the largest has. A pipe reports no size. */

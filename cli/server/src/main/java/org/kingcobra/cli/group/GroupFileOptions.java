@@ -29,7 +29,7 @@ public final class GroupFileOptions {
         return keys == null ? config : config.withKeyFolder(keys);
     }
 
-    Path file() {
+    public Path file() {
         return file;
     }
 
