@@ -1,5 +1,6 @@
 package org.kingcobra.cli.bench;
 
+import org.kingcobra.cli.TextColumns;
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import java.math.BigDecimal;
@@ -265,19 +266,9 @@ record LoadReport(
     String text() {
         List<List<String>> rows = new ArrayList<>(List.of(COLUMNS));
         steps.forEach(step -> rows.add(Lists.transform(step.cells(), HtmlReport::cell)));
-        int[] widths = IntStream.range(0, COLUMNS.size())
-                .map(column -> rows.stream()
-                        .mapToInt(row -> row.get(column).length())
-                        .max()
-                        .orElseThrow())
-                .toArray();
         List<String> lines = new ArrayList<>(summary);
         lines.add("");
-        for (List<String> row : rows) {
-            lines.add(IntStream.range(0, widths.length)
-                    .mapToObj(column -> Strings.padStart(row.get(column), widths[column], ' '))
-                    .collect(Collectors.joining("  ")));
-        }
+        lines.addAll(TextColumns.align(rows, column -> true));
         lines.add("");
         for (Failures.Cause cause : causes(steps)) {
             lines.add(SafeText.line(HtmlReport.cell(cause.count()) + " " + cause.outcome() + ": " + cause.reason()

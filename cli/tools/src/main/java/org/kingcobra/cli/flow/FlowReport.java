@@ -24,11 +24,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.TextColumns;
 import org.kingcobra.mac.economy.flow.ColoredMoney;
 import org.kingcobra.mac.economy.flow.Components;
 import org.kingcobra.mac.economy.flow.FlowAnomaly;
@@ -320,20 +320,7 @@ final class FlowReport {
                         Stream.of(section.columns()), section.rows().stream().limit(TEXT_ROWS_MAX))
                 .map(row -> row.stream().map(FlowReport::shown).toList())
                 .toList();
-        int[] widths = IntStream.range(0, section.columns().size())
-                .map(i -> table.stream()
-                        .mapToInt(row -> row.get(i).length())
-                        .max()
-                        .orElseThrow())
-                .toArray();
-        for (List<String> row : table) {
-            String line = IntStream.range(0, widths.length)
-                    .mapToObj(i -> section.isNumeric(i)
-                            ? Strings.padStart(row.get(i), widths[i], ' ')
-                            : Strings.padEnd(row.get(i), widths[i], ' '))
-                    .collect(Collectors.joining("  "));
-            text.append("    ").append(line.stripTrailing()).append('\n');
-        }
+        TextColumns.align(table, section::isNumeric).forEach(line -> text.append("    " + line + "\n"));
         int more = section.rows().size() - TEXT_ROWS_MAX;
         return text + (more > 0 ? "    and " + more + " more; --json lists all\n" : "");
     }

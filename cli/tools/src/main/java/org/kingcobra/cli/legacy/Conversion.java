@@ -1,7 +1,6 @@
 package org.kingcobra.cli.legacy;
 
 import com.google.common.base.Joiner;
-import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -12,21 +11,19 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.time.EventNetText.Lines;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
+import org.kingcobra.cli.TextColumns;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -36,9 +33,6 @@ import picocli.CommandLine.Spec;
 final class Conversion {
     private static final int FILE_BYTES_MAX = 64 << 20;
     private static final int SCHEMA_VERSION = 1;
-
-    /** Wider cells do not widen their column. */
-    private static final int COLUMN_CHARACTERS_MAX = 64;
 
     /** Cells are strings, numbers, booleans, or lists and maps of them. */
     record Table(List<String> columns, List<List<Object>> rows) {
@@ -153,18 +147,8 @@ final class Conversion {
         List<List<String>> lines = new ArrayList<>();
         lines.add(table.columns.stream().map(Conversion::words).toList());
         table.rows.forEach(row -> lines.add(row.stream().map(Conversion::text).toList()));
-        int[] widths = new int[table.columns.size()];
-        lines.forEach(line -> Arrays.setAll(
-                widths,
-                i -> Math.max(
-                        widths[i], Math.min(COLUMN_CHARACTERS_MAX, line.get(i).length()))));
         out.print("\n" + words(name) + "\n");
-        for (List<String> line : lines) {
-            String cells = IntStream.range(0, widths.length)
-                    .mapToObj(i -> "  " + Strings.padEnd(line.get(i), widths[i], ' '))
-                    .collect(Collectors.joining());
-            out.print(cells.stripTrailing() + "\n");
-        }
+        TextColumns.align(lines, column -> false).forEach(line -> out.print("  " + line + "\n"));
     }
 
     private static String words(String name) {
