@@ -6,12 +6,10 @@ import com.google.common.base.Throwables;
 import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.UnrecoverableKeyException;
 import java.util.Arrays;
 import java.util.List;
@@ -97,10 +95,7 @@ public record KeyFolder(Path path) {
     public void saveIdentity(String name, Identity identity) {
         try {
             KeyFiles.write(keyFile(name), identity, password());
-            try (FileChannel written = FileChannel.open(keyFile(name), StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
-        } catch (KeyFiles.KeyFileException | IOException e) {
+        } catch (KeyFiles.KeyFileException e) {
             throw new GroupStartException(String.valueOf(e.getMessage()), e);
         }
     }

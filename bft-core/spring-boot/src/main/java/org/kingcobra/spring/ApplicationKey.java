@@ -1,10 +1,8 @@
 package org.kingcobra.spring;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.KeyFiles;
@@ -52,9 +50,6 @@ final class ApplicationKey {
         Identity key = Identities.generate();
         Path draft = folder.resolve(file.getFileName() + "." + key.id().abbreviated());
         KeyFiles.write(draft, key, PASSWORD.toCharArray());
-        try (FileChannel written = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-            written.force(true);
-        }
         Files.move(draft, file);
     }
 }

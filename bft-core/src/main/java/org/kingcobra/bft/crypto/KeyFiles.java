@@ -9,6 +9,7 @@ import java.math.BigInteger;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
@@ -76,7 +77,7 @@ public final class KeyFiles {
     private KeyFiles() {}
 
     /**
-     * Writes a new file that only its owner may read.
+     * Writes a new file that only its owner may read, and syncs its contents.
      *
      * @throws KeyFileException if the file exists or cannot be written
      * @throws IllegalArgumentException if the password is empty, or the identity's private key is not in this process
@@ -89,7 +90,7 @@ public final class KeyFiles {
         byte[] content = encode((SigningKey) identity, password);
         try {
             Files.createFile(file, ownerOnly(file));
-            Files.write(file, content);
+            Files.write(file, content, StandardOpenOption.SYNC);
         } catch (FileAlreadyExistsException e) {
             throw new KeyFileException(
                     "the key file " + file + " already exists, and a key is never overwritten: choose another name", e);

@@ -272,9 +272,6 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
             Path key = key(folder, replicaId);
             Files.deleteIfExists(key); // An interrupted set-up may have left it.
             KeyFiles.write(key, identities.get(replicaId), PASSWORD);
-            try (FileChannel written = FileChannel.open(key, StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
         }
         files.delete(RULES);
         write(folder, files, () -> files.append(RULES, ByteString.copyFromUtf8(rulesText(rules))));
