@@ -1,25 +1,20 @@
 package org.kingcobra.bft.internal.observe;
 
 import com.google.protobuf.ByteString;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Receipt;
-import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.runtime.Relay;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 
 /** Forwards everything to another client, and reports the start and the end of each call to its subclass. It is thread-safe. */
-public abstract class InterceptingClient implements Client, Relay.Source {
+public abstract class InterceptingClient extends ForwardingClient implements Relay.Source {
     /** Is called once, before the caller gets the outcome. */
     @FunctionalInterface
     protected interface CallEnd {
@@ -27,10 +22,8 @@ public abstract class InterceptingClient implements Client, Relay.Source {
         void ended(@Nullable Reply reply, @Nullable Throwable failure);
     }
 
-    private final Client delegate;
-
     protected InterceptingClient(Client delegate) {
-        this.delegate = delegate;
+        super(delegate);
     }
 
     /** A call begins, on the caller's thread. Returns null to ignore it. */
@@ -125,40 +118,5 @@ public abstract class InterceptingClient implements Client, Relay.Source {
     @Override
     public Relay relay() {
         return Relay.of(delegate);
-    }
-
-    @Override
-    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-        return delegate.subscribe(topic, listener);
-    }
-
-    @Override
-    public ClientId id() {
-        return delegate.id();
-    }
-
-    @Override
-    public Digest groupId() {
-        return delegate.groupId();
-    }
-
-    @Override
-    public void awaitConnected() {
-        delegate.awaitConnected();
-    }
-
-    @Override
-    public boolean isGroupOverloaded() {
-        return delegate.isGroupOverloaded();
-    }
-
-    @Override
-    public List<ReplicaFault> faults() {
-        return delegate.faults();
-    }
-
-    @Override
-    public void close() {
-        delegate.close();
     }
 }

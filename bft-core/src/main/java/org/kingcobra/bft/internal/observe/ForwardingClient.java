@@ -1,0 +1,52 @@
+package org.kingcobra.bft.internal.observe;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/** The base of a client that decorates another. It forwards all but commands and queries, which its subclass sends. */
+public abstract class ForwardingClient implements Client {
+    protected final Client delegate;
+
+    protected ForwardingClient(Client delegate) {
+        this.delegate = delegate;
+    }
+
+    @Override
+    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
+        return delegate.subscribe(topic, listener);
+    }
+
+    @Override
+    public ClientId id() {
+        return delegate.id();
+    }
+
+    @Override
+    public Digest groupId() {
+        return delegate.groupId();
+    }
+
+    @Override
+    public void awaitConnected() {
+        delegate.awaitConnected();
+    }
+
+    @Override
+    public boolean isGroupOverloaded() {
+        return delegate.isGroupOverloaded();
+    }
+
+    @Override
+    public List<ReplicaFault> faults() {
+        return delegate.faults();
+    }
+
+    @Override
+    public void close() {
+        delegate.close();
+    }
+}
