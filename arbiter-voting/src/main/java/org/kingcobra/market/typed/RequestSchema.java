@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.market.MarketCommands.DefineType;
@@ -67,22 +66,14 @@ public final class RequestSchema<O, G> {
             if (!matter.type().equals(Optional.of(type())) || !matter.subject().equals(name())) {
                 return Panel.Vote.ABSTAIN;
             }
-            boolean isUpheld = decode(orders, matter.request())
+            boolean isUpheld = orders.tryDecode(matter.request())
                     .filter(order -> matter.reply()
-                            .flatMap(reply -> decode(goods, reply))
+                            .flatMap(goods::tryDecode)
                             .filter(delivered -> isGood.test(order, delivered))
                             .isEmpty())
                     .isPresent();
             return isUpheld ? Panel.Vote.UPHOLD : Panel.Vote.REJECT;
         };
-    }
-
-    private static <T> Optional<T> decode(RecordCodec<T> codec, ByteString bytes) {
-        try {
-            return Optional.of(codec.decodeCanonical(bytes, RecordCodec.NEWEST));
-        } catch (MalformedStateException e) {
-            return Optional.empty();
-        }
     }
 
     public TypeId type() {

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.crypto;
 
+import com.google.common.primitives.Bytes;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
@@ -58,10 +59,7 @@ final class SignatureRule {
 
     private static byte[] littleEndian(String bigEndianHex) {
         byte[] bytes = java.util.HexFormat.of().parseHex(bigEndianHex);
-        byte[] reversed = new byte[bytes.length];
-        for (int i = 0; i < bytes.length; i++) {
-            reversed[i] = bytes[bytes.length - 1 - i];
-        }
-        return reversed;
+        Bytes.reverse(bytes);
+        return bytes;
     }
 }

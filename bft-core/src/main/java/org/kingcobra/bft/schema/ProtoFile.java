@@ -202,17 +202,7 @@ public final class ProtoFile {
             case LOCAL_DATE -> "a date as in ISO 8601, such as 2030-12-31";
             case BIG_DECIMAL -> "a decimal as Java's BigDecimal.toString writes it, such as 1.50 or 1E+3";
             case BIG_INTEGER -> "decimal digits without leading zeros, perhaps after a minus";
-            case LOCAL_TIME,
-                    LOCAL_DATE_TIME,
-                    OFFSET_TIME,
-                    OFFSET_DATE_TIME,
-                    YEAR,
-                    YEAR_MONTH,
-                    MONTH_DAY,
-                    ZONE_OFFSET,
-                    PERIOD,
-                    CURRENCY -> TextType.valueOf(form.name()).description();
-            default -> "";
+            default -> TextType.named(form.name()).map(TextType::description).orElse("");
         };
     }
 

@@ -4,13 +4,18 @@ import com.google.protobuf.ByteString;
 import io.micrometer.observation.ObservationRegistry;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
+import org.kingcobra.bft.Client;
 
 /** The requests that an {@link HttpListener} serves. Every method is safe to call from any thread. */
 public abstract class GatewayApi {
 
     private volatile ObservationRegistry observations = ObservationRegistry.NOOP;
 
-    GatewayApi() {}
+    final Client client;
+
+    GatewayApi(Client client) {
+        this.client = client;
+    }
 
     /** Reports each later request to this registry. */
     public void observeWith(ObservationRegistry registry) {
@@ -24,9 +29,6 @@ public abstract class GatewayApi {
     HttpObservation observe(HttpHeaders headers) {
         return new HttpObservation(observations, headers);
     }
-
-    /** The probes of this API's client. */
-    abstract GatewayHealth newHealth();
 
     /**
      * Whether it serves untrusted clients and web pages. A request then counts as a call only while it is being

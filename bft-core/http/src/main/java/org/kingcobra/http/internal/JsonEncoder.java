@@ -374,20 +374,13 @@ public final class JsonEncoder {
             case DIGEST -> "64 hexadecimal digits";
             case UUID -> "a UUID";
             case LOCAL_DATE -> "a date such as \"2030-12-31\"";
-            case LOCAL_TIME,
-                    LOCAL_DATE_TIME,
-                    OFFSET_TIME,
-                    OFFSET_DATE_TIME,
-                    YEAR,
-                    YEAR_MONTH,
-                    MONTH_DAY,
-                    ZONE_OFFSET,
-                    PERIOD,
-                    CURRENCY -> TextType.valueOf(type.form().name()).description();
             case DURATION -> "a duration such as \"90s\", \"500ms\" or \"PT1M30S\"";
             case INSTANT -> "a time such as \"2030-12-31T12:00:00Z\"";
             case ENUM -> "one of " + Lists.transform(type.members(), Member::name);
-            default -> "a whole number (" + type.name() + ")";
+            default ->
+                TextType.named(type.form().name())
+                        .map(TextType::description)
+                        .orElse("a whole number (" + type.name() + ")");
         };
     }
 

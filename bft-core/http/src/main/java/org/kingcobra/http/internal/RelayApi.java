@@ -51,7 +51,6 @@ public final class RelayApi extends GatewayApi {
     private static final String PATH = "/relay";
     private static final int PREFLIGHT_SECONDS = 7_200;
 
-    private final Client client;
     private final Relay relay;
     private final RequestLabels labels;
     private final List<String> services;
@@ -67,7 +66,7 @@ public final class RelayApi extends GatewayApi {
      * @param onEnded is called when a request finds that the client has ended for good
      */
     public RelayApi(Client client, List<String> services, Consumer<ClientException> onEnded) {
-        this.client = client;
+        super(client);
         this.relay = Relay.of(client);
         this.labels = new RequestLabels(client);
         this.services = services;
@@ -75,11 +74,6 @@ public final class RelayApi extends GatewayApi {
         this.schema = CacheBuilder.newBuilder()
                 .expireAfterWrite(HttpApi.SCHEMA_LIFETIME)
                 .build(CacheLoader.from(() -> Describe.ask(client)));
-    }
-
-    @Override
-    GatewayHealth newHealth() {
-        return new GatewayHealth(client);
     }
 
     @Override

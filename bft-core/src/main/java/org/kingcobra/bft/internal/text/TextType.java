@@ -16,7 +16,9 @@ import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalQuery;
 import java.util.Currency;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * JDK types whose encoding is a standard text, both in Protocol Buffers and in JSON. Each has the name of its
@@ -80,5 +82,10 @@ public enum TextType {
     public Object parse(String text) {
         checkArgument(text.length() <= CHARACTERS_MAX, "expected at most %s characters", CHARACTERS_MAX);
         return parser.apply(text);
+    }
+
+    /** The type for a form of the schema, if it is one of these. */
+    public static Optional<TextType> named(String form) {
+        return Stream.of(values()).filter(each -> each.name().equals(form)).findFirst();
     }
 }

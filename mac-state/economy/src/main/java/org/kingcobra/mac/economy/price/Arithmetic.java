@@ -57,11 +57,6 @@ abstract class Arithmetic<T> {
         }
 
         @Override
-        boolean isPositive(Double a) {
-            return a > 0;
-        }
-
-        @Override
         double toDouble(Double a) {
             return a;
         }
@@ -97,11 +92,6 @@ abstract class Arithmetic<T> {
                 @Override
                 boolean isLess(BigDecimal a, BigDecimal b) {
                     return a.compareTo(b) < 0;
-                }
-
-                @Override
-                boolean isPositive(BigDecimal a) {
-                    return a.signum() > 0;
                 }
 
                 @Override
@@ -142,11 +132,6 @@ abstract class Arithmetic<T> {
         }
 
         @Override
-        boolean isPositive(Rational a) {
-            return a.signum() > 0;
-        }
-
-        @Override
         double toDouble(Rational a) {
             return a.toDouble();
         }
@@ -175,9 +160,11 @@ abstract class Arithmetic<T> {
 
     abstract boolean isLess(T a, T b);
 
-    abstract boolean isPositive(T a);
-
     abstract double toDouble(T a);
+
+    final boolean isPositive(T a) {
+        return isLess(zero, a);
+    }
 
     final T min(T a, T b) {
         return isLess(b, a) ? b : a;
