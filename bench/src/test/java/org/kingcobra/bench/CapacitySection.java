@@ -8,9 +8,9 @@ import java.util.Locale;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.ledger.Wallets;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.Load;
-import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bench.peer.TemporaryFolder;
@@ -48,7 +48,8 @@ final class CapacitySection {
 
     List<BenchRow> run() {
         long heapBefore = liveHeapBytes();
-        try (ReplicaGroup group = Replicas.embedded(BenchRun.REPLICAS, benchRun.options(BenchRun.CLIENT), CoinHolders.ledger())) {
+        try (ReplicaGroup group =
+                Replicas.embedded(BenchRun.REPLICAS, benchRun.options(BenchRun.CLIENT), CoinHolders.ledger())) {
             Wallets wallets = new Wallets(group::client, scale.coins());
             List<Window> windows = transfer(wallets);
             noteHeap((liveHeapBytes() - heapBefore - wallets.heapBytes()) / BenchRun.REPLICAS);

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.Load;
-import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bench.peer.TemporaryFolder;
 

@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.Load;
-import org.kingcobra.bench.measure.LoadFailedException;
 
 /**
  * The program in the JVM of one system. It answers each line of standard input with one line, and ends with its input.

@@ -21,8 +21,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
-import org.kingcobra.bench.measure.LoadFailedException;
-import org.kingcobra.bench.measure.Window;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bft.internal.text.SafeText;
 import site.ycsb.DB;
 
@@ -136,8 +135,8 @@ public final class ClassPaths {
 
     /** Copies the packages of the harness alone: the jar that holds them would hide other classes of another build. */
     static void copyHarness(Path to) throws IOException {
-        copyPackages(locationOf(ClassPaths.class), List.of("compare", "peer", "ycsb"), to);
-        copyPackages(locationOf(Window.class), List.of("measure"), to);
+        copyPackages(locationOf(ClassPaths.class), List.of("compare", "measure", "peer", "ycsb"), to);
+        copyPackages(locationOf(LoadFailedException.class), List.of("load/internal"), to);
     }
 
     private static void copyPackages(Path location, List<String> packages, Path to) throws IOException {

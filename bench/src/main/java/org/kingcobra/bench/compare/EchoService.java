@@ -2,7 +2,7 @@ package org.kingcobra.bench.compare;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Context;

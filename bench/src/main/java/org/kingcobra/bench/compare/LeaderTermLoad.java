@@ -1,13 +1,11 @@
 package org.kingcobra.bench.compare;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Load;
-import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.Window;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 
 /**
  * A load whose window spans whole terms. A window of a fixed time could miss a slow leader's term, or hold nothing else.
@@ -18,9 +16,6 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 record LeaderTermLoad(ClosedLoop loop, LongSupplier changes, int count, Duration term) implements Load {
     /** A leader that serves this multiple of its term counts as permanent. */
     private static final int OVERRUN_MAX = 5;
-
-
-
 
     @Override
     public Window run(long nanos) {

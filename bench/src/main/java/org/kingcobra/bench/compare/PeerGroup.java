@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Load;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.BareGroup;
 import org.kingcobra.bench.peer.LoopbackPorts;
 

@@ -5,14 +5,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.LoopbackPorts;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaOptions;
@@ -31,15 +30,13 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
     private final Optional<DelayRelay> relay;
     private final List<ReplicaServer> servers = new ArrayList<>();
 
-    public TlsGroup(GroupSpec spec,  Path folder, Mount... mounts) {
+    public TlsGroup(GroupSpec spec, Path folder, Mount... mounts) {
         int n = spec.replicas();
         List<Integer> ports = LoopbackPorts.free(2 * n);
         this.mounts = mounts;
         this.config = GroupConfig.create(
                 folder, ports.subList(0, n).stream().map(TlsGroup::address).toList());
-        this.options = ReplicaOptions.DEFAULT
-                .withDurability(spec.isSynced() ? Durability.DURABLE : Durability.ASYNC)
-                ;
+        this.options = ReplicaOptions.DEFAULT.withDurability(spec.isSynced() ? Durability.DURABLE : Durability.ASYNC);
         this.relay = spec.linkMillis() == 0 ? Optional.empty() : Optional.of(new DelayRelay(spec.linkMillis()));
         this.listening = relay.isPresent() ? ports.subList(n, 2 * n) : ports.subList(0, n);
         for (int id = 0; id < n; id++) {

@@ -4,7 +4,7 @@ import com.google.common.primitives.Longs;
 import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** The service of every compared system. A command puts 100 bytes into one of 1,024 rows, and returns the count of puts. */
 final class ValueTable implements UnaryOperator<byte[]> {

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.LoopbackPorts;
 import org.kingcobra.bench.peer.TemporaryFolder;
 import org.kingcobra.bft.Address;

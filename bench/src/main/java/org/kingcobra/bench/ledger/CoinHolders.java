@@ -1,11 +1,10 @@
 package org.kingcobra.bench.ledger;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
@@ -61,20 +60,21 @@ public final class CoinHolders {
         return RandomTransfers.firstCoin(person, ids.length, coins);
     }
 
-
     /** Submits one command, and passes its transfers on when all are done. */
     public void send(int holder, long[] transfers, Pipeline.Receipt receipt, Consumer<long[]> done) {
-        var unused = clients.get(holder).submit(Ledger.TAG, RandomTransfers.command(transfers, ids)).whenComplete((reply, failure) -> {
-            if (failure != null) {
-                receipt.failed(failure.toString());
-            } else if (!reply.isDone()
-                    || (transfers.length > 1
-                            && !reply.result().isEmpty())) { // A batch has statuses only with a refusal.
-                receipt.failed("the ledger refused transfers with status " + reply.status());
-            } else {
-                done.accept(transfers);
-                receipt.answered();
-            }
-        });
+        var unused = clients.get(holder)
+                .submit(Ledger.TAG, RandomTransfers.command(transfers, ids))
+                .whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        receipt.failed(failure.toString());
+                    } else if (!reply.isDone()
+                            || (transfers.length > 1
+                                    && !reply.result().isEmpty())) { // A batch has statuses only with a refusal.
+                        receipt.failed("the ledger refused transfers with status " + reply.status());
+                    } else {
+                        done.accept(transfers);
+                        receipt.answered();
+                    }
+                });
     }
 }

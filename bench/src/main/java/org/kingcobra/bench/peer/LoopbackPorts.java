@@ -6,7 +6,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** Finds ports below the range that systems give to outgoing connections, so that no dialing replica takes another's port. */
 public final class LoopbackPorts {

@@ -4,7 +4,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;

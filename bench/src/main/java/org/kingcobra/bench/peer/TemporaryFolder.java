@@ -5,7 +5,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** A new folder under {@code java.io.tmpdir}, which closing deletes. */
 public record TemporaryFolder(Path path) implements AutoCloseable {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.Vector;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.ycsb.RecordStore.DeleteRecord;
 import org.kingcobra.bench.ycsb.RecordStore.InsertRecord;
 import org.kingcobra.bench.ycsb.RecordStore.ReadRecord;

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.LoopbackPorts;
 import site.ycsb.ByteArrayByteIterator;
 import site.ycsb.ByteIterator;

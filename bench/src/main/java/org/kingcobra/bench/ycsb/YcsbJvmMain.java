@@ -9,10 +9,9 @@ import java.util.function.Supplier;
 import org.kingcobra.bench.compare.BenchJvmMain;
 import org.kingcobra.bench.compare.GroupSpec;
 import org.kingcobra.bench.compare.TlsGroup;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.service.Services;
 import site.ycsb.DB;
 import site.ycsb.DBException;
@@ -52,7 +51,7 @@ public final class YcsbJvmMain {
         static DB connect(Properties properties, Path folder) {
             if (!properties.containsKey(KingCobraBinding.CONFIG)) {
                 GroupSpec spec = GroupSpec.of(GroupSpec.Kind.TLS, /* isSynced= */ true);
-                var unused = new TlsGroup(spec,  folder, Services.mount(RecordStore::new));
+                var unused = new TlsGroup(spec, folder, Services.mount(RecordStore::new));
                 properties.setProperty(
                         KingCobraBinding.CONFIG,
                         folder.resolve(GroupConfig.FILE_NAME).toString());

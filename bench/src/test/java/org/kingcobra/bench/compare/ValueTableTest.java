@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.common.primitives.Longs;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 
 class ValueTableTest {
     @Test

@@ -10,7 +10,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import site.ycsb.ByteIterator;
 import site.ycsb.DB;
 import site.ycsb.StringByteIterator;

@@ -61,7 +61,7 @@ class ArchitectureTest {
     private static final Path PUBLIC_TYPES = Path.of("../../docs/reference/public-types.txt");
 
     private static final String SERVICES = "mac.. market.. court.. fusion..";
-    private static final String LIBRARIES = "bft.. http.. sim.. advice.. bench.load bench.measure " + SERVICES;
+    private static final String LIBRARIES = "bft.. http.. sim.. advice.. bench.load.. " + SERVICES;
 
     /** The code of bft-core that must give equal effects for equal input, on every replica. */
     private static final String REPLICATED_CORE = "bft bft.model bft.state bft.schema bft.service bft.time "
@@ -345,7 +345,8 @@ class ArchitectureTest {
     @CsvSource(delimiter = '|', textBlock = """
             advice        | java.lang.. java.math java.util java.util.function java.util.stream com.google.common.base
             fusion        | java.lang.. java.math java.util java.util.function java.util.regex java.util.stream org.apiguardian.api
-            bench.measure | java.. com.sun.management org.HdrHistogram com.google.common..
+            bench.measure | java.. com.sun.management org.HdrHistogram com.google.common.. org.kingcobra.bench.load.internal
+            bench.load.internal | java.. org.HdrHistogram com.google.common..
             """)
     void somePackagesUseNothingOfOursButFractions(String name, String allowed) {
         DescribedPredicate<JavaClass> usable = resideInAnyPackage(
@@ -398,9 +399,7 @@ class ArchitectureTest {
     }
 
     private Stream<JavaClass> writtenTypes() {
-        return all.stream()
-                .filter(JavaClass::isTopLevelClass)
-                .filter(not(named(".*(\\.wire\\..*|package-info)")));
+        return all.stream().filter(JavaClass::isTopLevelClass).filter(not(named(".*(\\.wire\\..*|package-info)")));
     }
 
     @Test

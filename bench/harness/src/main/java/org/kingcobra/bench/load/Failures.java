@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;

@@ -13,9 +13,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apiguardian.api.API;
-import org.kingcobra.bench.measure.OpenLoop;
-import org.kingcobra.bench.measure.Pacer;
-import org.kingcobra.bench.measure.RateSweep;
+import org.kingcobra.bench.load.internal.OpenLoop;
+import org.kingcobra.bench.load.internal.Pacer;
+import org.kingcobra.bench.load.internal.RateSweep;
 import org.kingcobra.bft.ClientOptions;
 
 /**

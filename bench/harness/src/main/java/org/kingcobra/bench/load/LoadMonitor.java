@@ -1,7 +1,7 @@
 package org.kingcobra.bench.load;
 
-import org.kingcobra.bench.measure.OpenLoop;
-import org.kingcobra.bench.measure.Tally;
+import org.kingcobra.bench.load.internal.OpenLoop;
+import org.kingcobra.bench.load.internal.Tally;
 
 /** Observes one step of a {@link LoadGenerator}, on the thread that waits for the step. */
 public interface LoadMonitor {

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.apiguardian.api.API;
-import org.kingcobra.bench.measure.RateStep;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.RateStep;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 
 /** The throughput, latency and failures that a {@link LoadGenerator} has measured at one rate. It is not thread-safe. */
 @API(status = API.Status.STABLE)

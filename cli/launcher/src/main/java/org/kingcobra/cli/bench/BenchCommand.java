@@ -19,7 +19,7 @@ import org.kingcobra.bench.Section;
 import org.kingcobra.bench.compare.ClassPaths;
 import org.kingcobra.bench.compare.MeasuredService;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.SilentRunner;
 import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bench.report.Report;

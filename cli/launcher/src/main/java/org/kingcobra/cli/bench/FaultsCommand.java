@@ -1,13 +1,11 @@
 package org.kingcobra.cli.bench;
 
-import org.kingcobra.cli.Subcommand;
 import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.kingcobra.bench.BenchRun;
 import org.kingcobra.bench.ProcessSection;
@@ -16,7 +14,7 @@ import org.kingcobra.bench.kill.ProcessFault;
 import org.kingcobra.bench.kill.ProcessFault.Cost;
 import org.kingcobra.bench.kill.ProcessFault.Kind;
 import org.kingcobra.bench.kill.ProcessGroup;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.PacedLoad;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.report.Figure;
@@ -24,12 +22,11 @@ import org.kingcobra.bench.report.TextTable;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.server.KingCobra;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "faults",
@@ -179,5 +176,4 @@ final class FaultsCommand extends Subcommand {
     private static double percentile(double[] sorted, int percent) {
         return sorted[(sorted.length * percent - 1) / 100];
     }
-
 }

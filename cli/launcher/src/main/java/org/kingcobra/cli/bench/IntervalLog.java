@@ -10,8 +10,8 @@ import java.time.Instant;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bench.measure.Tally;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.Tally;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 
 /** An HdrHistogram interval log, with values in nanoseconds. Each interval is written at once, so a killed run leaves a valid log. */
 final class IntervalLog implements AutoCloseable {

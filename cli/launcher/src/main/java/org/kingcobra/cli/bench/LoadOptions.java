@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.load.LoadGenerator;
-import org.kingcobra.bench.measure.RateSweep;
+import org.kingcobra.bench.load.internal.RateSweep;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.OutputFile;

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import org.kingcobra.bench.load.Failures;
-import org.kingcobra.bench.measure.RateStep.Bottleneck;
+import org.kingcobra.bench.load.internal.RateStep.Bottleneck;
 import org.kingcobra.cli.bench.LoadReport.Interval;
 import org.kingcobra.cli.bench.LoadReport.Percentiles;
 import org.kingcobra.cli.bench.LoadReport.Step;

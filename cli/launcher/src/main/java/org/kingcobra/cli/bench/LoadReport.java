@@ -1,7 +1,5 @@
 package org.kingcobra.cli.bench;
 
-import org.kingcobra.cli.TextColumns;
-import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -16,19 +14,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
-import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
-import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.load.Failures;
-import org.kingcobra.bench.measure.RateStep;
-import org.kingcobra.bench.measure.RateStep.Bottleneck;
-import org.kingcobra.bench.measure.Tally;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.RateStep;
+import org.kingcobra.bench.load.internal.RateStep.Bottleneck;
+import org.kingcobra.bench.load.internal.Tally;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.cli.TextColumns;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.picture.HtmlReport;
 

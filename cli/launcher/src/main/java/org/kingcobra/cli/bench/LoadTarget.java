@@ -11,14 +11,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bench.compare.GroupSpec;
 import org.kingcobra.bench.compare.TlsGroup;
-import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.TemporaryFolder;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NotSentException;
@@ -59,11 +58,9 @@ final class LoadTarget implements AutoCloseable {
         List<Mount> mounts = options.services.checkedMounts(settings, Optional.empty());
         TemporaryFolder folder = TemporaryFolder.create();
         closers.push(folder::close);
-        TlsGroup group = new TlsGroup(
-                GroupSpec.of(GroupSpec.Kind.TLS, true),
-                
-                folder.path(),
-                mounts.toArray(Mount[]::new));
+        TlsGroup group =
+                new TlsGroup(GroupSpec.of(GroupSpec.Kind.TLS, true), folder.path(), mounts.toArray(Mount[]::new));
+
         closers.push(group::close);
         connectClients(group.config());
         if (mounts.stream().anyMatch(mount -> mount.name().equals(Ledger.NAME))) {

@@ -2,12 +2,10 @@ package org.kingcobra.cli.bench;
 
 import static org.kingcobra.bench.ycsb.YcsbJvmMain.JRAFT;
 import static org.kingcobra.bench.ycsb.YcsbJvmMain.KINGCOBRA;
-
 import static org.kingcobra.cli.UsageException.expect;
-import org.kingcobra.cli.Subcommand;
+
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Ints;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,15 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.compare.BenchJvm;
 import org.kingcobra.bench.compare.ClassPaths;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.InterleavedRuns;
 import org.kingcobra.bench.measure.InterleavedRuns.MeasuredSystem;
-import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.measure.WarmUp;
 import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.report.Machine;
@@ -36,12 +33,11 @@ import org.kingcobra.bench.ycsb.YcsbWorkload;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The command {@code bench ycsb}. Each system has its own JVM, which stays warm from one workload to the next. */
 @Command(
@@ -133,8 +129,7 @@ final class YcsbCommand extends Subcommand {
         ProgressPrinter progress = new ProgressPrinter(err());
         Machine machine = Machine.here(); // before our own load
         WindowPlan plan = new WindowPlan(windows, windowMillis, 0);
-        try (BenchJvm peer =
-                        raft ? start(JRAFT, ClassPaths.raft(this::warn)) : null;
+        try (BenchJvm peer = raft ? start(JRAFT, ClassPaths.raft(this::warn)) : null;
                 BenchJvm ours = start(KINGCOBRA, ClassPaths.own())) {
             List<BenchRow> rows = new ArrayList<>();
             for (YcsbWorkload workload : selection()) {
@@ -145,8 +140,7 @@ final class YcsbCommand extends Subcommand {
                 systems.add(prepare(KINGCOBRA, ours, workload, progress));
                 rows.addAll(new InterleavedRuns(systems).run(plan, progress::at));
             }
-            out()
-                    .append(render(new Report(machine, "smart", plan, rows, List.of(), List.of())))
+            out().append(render(new Report(machine, "smart", plan, rows, List.of(), List.of())))
                     .flush();
             return ExitCode.OK;
         } catch (LoadFailedException e) {
@@ -184,7 +178,6 @@ final class YcsbCommand extends Subcommand {
             }
         }
     }
-
 
     private BenchJvm start(String system, String classPath) {
         List<String> arguments = new ArrayList<>(List.of(system));

@@ -6,6 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** A load of clients that each keep a fixed number of requests in flight. */
 public final class Pipeline implements Load {

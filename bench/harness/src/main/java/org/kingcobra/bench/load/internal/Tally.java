@@ -1,4 +1,4 @@
-package org.kingcobra.bench.measure;
+package org.kingcobra.bench.load.internal;
 
 import com.google.common.base.Ascii;
 import java.util.EnumMap;
@@ -67,7 +67,7 @@ public final class Tally {
     }
 
     /** The longest time in which requests were in flight and none ended. */
-    long pauseNanos() {
+    public long pauseNanos() {
         return pauseNanos;
     }
 }

@@ -3,6 +3,7 @@ package org.kingcobra.bench.measure;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.ConcurrentHistogram;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** A load of clients that each wait for an answer before they send the next request. */
 public final class ClosedLoop implements Load {

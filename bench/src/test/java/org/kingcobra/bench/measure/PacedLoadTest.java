@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 
 class PacedLoadTest {
     private final BlockingQueue<Pipeline.Receipt> sent = new LinkedBlockingQueue<>();

@@ -1,4 +1,4 @@
-package org.kingcobra.bench.measure;
+package org.kingcobra.bench.load.internal;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 
 /** Runs an {@link OpenLoop} against a modelled group, in virtual time with a tick of one millisecond. */
 public final class VirtualLoad {

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 
 class LoadTest {
     private static final long NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -1,11 +1,11 @@
-package org.kingcobra.bench.measure;
+package org.kingcobra.bench.load.internal;
 
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.HdrHistogram.Histogram;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 
 /**
  * Schedules requests at a fixed arrival rate, and accounts for each of them.

@@ -3,7 +3,11 @@ package org.kingcobra.bench.measure;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.LoadFailedException;
+import org.kingcobra.bench.load.internal.OpenLoop;
+import org.kingcobra.bench.load.internal.Pacer;
+import org.kingcobra.bench.load.internal.Tally;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 
 /** The background load of a fault injection: a {@link Pacer} that runs until it is closed, and in which no request may fail. */
 public final class PacedLoad implements AutoCloseable {

@@ -1,4 +1,4 @@
-package org.kingcobra.bench.measure;
+package org.kingcobra.bench.load.internal;
 
 import org.jspecify.annotations.Nullable;
 

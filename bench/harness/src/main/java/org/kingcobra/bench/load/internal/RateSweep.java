@@ -1,8 +1,8 @@
-package org.kingcobra.bench.measure;
+package org.kingcobra.bench.load.internal;
 
 import java.util.List;
 import java.util.OptionalDouble;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 
 /**
  * Searches for the highest sustained rate. It doubles the rate until that fails, and then bisects. A failed doubling is repeated once,

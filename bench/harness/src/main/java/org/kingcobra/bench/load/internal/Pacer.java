@@ -1,4 +1,4 @@
-package org.kingcobra.bench.measure;
+package org.kingcobra.bench.load.internal;
 
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 
 /** Runs an {@link OpenLoop} in real time, on a thread of its own. It is thread-safe. */
 public final class Pacer {

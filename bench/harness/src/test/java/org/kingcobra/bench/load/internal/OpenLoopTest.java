@@ -1,11 +1,11 @@
-package org.kingcobra.bench.measure;
+package org.kingcobra.bench.load.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bench.measure.VirtualLoad.paused;
-import static org.kingcobra.bench.measure.VirtualLoad.serving;
-import static org.kingcobra.bench.measure.VirtualLoad.taking;
+import static org.kingcobra.bench.load.internal.VirtualLoad.paused;
+import static org.kingcobra.bench.load.internal.VirtualLoad.serving;
+import static org.kingcobra.bench.load.internal.VirtualLoad.taking;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bench.measure.RateStep.Bottleneck;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.RateStep.Bottleneck;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 
 class OpenLoopTest {
     private final VirtualLoad load = new VirtualLoad();

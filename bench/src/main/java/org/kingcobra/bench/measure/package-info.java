@@ -2,7 +2,7 @@
  * Load generators and statistics for benchmarks, independent of the system under test.
  *
  * <p>{@link ClosedLoop} clients wait for each answer, and {@link Pipeline} clients keep a fixed number of requests in
- * flight. {@link OpenLoop} sends at a fixed arrival rate, which avoids coordinated omission. Start reading at
+ * flight. {@link PacedLoad} sends at a fixed arrival rate, which avoids coordinated omission. Start reading at
  * {@link InterleavedRuns}, which measures several systems in alternating time windows, so that background noise affects
  * them alike.
  *

@@ -1,9 +1,9 @@
-package org.kingcobra.bench.measure;
+package org.kingcobra.bench.load.internal;
 
 import com.google.common.base.Ascii;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
-import org.kingcobra.bench.measure.Tally.Ending;
+import org.kingcobra.bench.load.internal.Tally.Ending;
 
 /**
  * The result of an {@link OpenLoop} at one arrival rate.

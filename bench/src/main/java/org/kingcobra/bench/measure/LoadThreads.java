@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** Runs the same work on several threads. They inherit the thread group of the caller. */
 final class LoadThreads {

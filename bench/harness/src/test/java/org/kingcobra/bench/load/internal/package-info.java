@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.bench.load.internal;
+
+import org.jspecify.annotations.NullMarked;
