@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Load;
-import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.BareGroup;
 import org.kingcobra.bench.peer.LoopbackPorts;
 
@@ -25,7 +25,7 @@ final class PeerGroup implements MeasuredGroup {
 
     static PeerGroup bftsmart() {
         BareGroup group = BareGroup.start(ValueTable::new);
-        return new PeerGroup(group::connect, group);
+        return new PeerGroup(group::connect, () -> {}); // Its JVM measures no other group, and is killed afterwards.
     }
 
     /** Starts a class of {@code bench/peers}. The two modules share only types of the JDK; its package-info has the contract. */

@@ -1,11 +1,9 @@
 package org.kingcobra.bench.peer;
 
-import org.kingcobra.bft.internal.bftsmart.NoStateTransfer;
 import bftsmart.reconfiguration.util.HostsConfig;
 import bftsmart.reconfiguration.views.MemoryBasedViewStorage;
 import bftsmart.tom.AsynchServiceProxy;
 import bftsmart.tom.ServiceReplica;
-import bftsmart.tom.core.TOMLayer;
 import bftsmart.tom.server.defaultservices.DefaultReplier;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,35 +11,29 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bench.load.internal.LoadFailedException;
+import org.kingcobra.bft.internal.bftsmart.NoStateTransfer;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput;
 
 /**
  * Four replicas of the bare artifact in this process, without any KingCobra code: no guard, no signatures, no checks
- * before execution.
+ * before execution. The artifact cannot end all its threads, so the group runs until its JVM ends.
  */
-public final class BareGroup implements AutoCloseable {
+public final class BareGroup {
     static final int REPLICAS = 4;
 
     /** The first id of the artifact's own clients. */
     private static final int FIRST_BUNDLED_CLIENT = 100_000;
 
     private static final int INVOKE_SECONDS_MAX = 30;
-    private static final int START_ATTEMPTS = 3;
     private static final long POLL_MILLIS = 10;
     private static final int POLLS_MAX = 3_000;
-
-    /** No process has this id, so its connection is refused. */
-    private static final byte[] OUTSIDER = {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xfe};
 
     private final PeerThreads threads = new PeerThreads();
     private final HostsConfig hosts;
     private final PeerSettings settings;
-    private final AtomicReferenceArray<TOMLayer> layers = new AtomicReferenceArray<>(REPLICAS);
-    private final List<Runnable> closing = new ArrayList<>();
     private int bundledClients;
 
     private BareGroup(HostsConfig hosts) {
@@ -51,19 +43,10 @@ public final class BareGroup implements AutoCloseable {
 
     /** Starts the replicas, each with a service that maps a command to its answer. Returns when they can order. */
     public static BareGroup start(Supplier<UnaryOperator<byte[]>> services) {
-        for (int attempt = 1; ; attempt++) {
-            BareGroup group = new BareGroup(freePorts());
-            QuietOutput.install();
-            try {
-                group.bringUp(services);
-                return group;
-            } catch (LoadFailedException e) {
-                group.close();
-                if (attempt == START_ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
+        QuietOutput.install();
+        BareGroup group = new BareGroup(freePorts());
+        group.bringUp(services);
+        return group;
     }
 
     private static HostsConfig freePorts() {
@@ -83,8 +66,8 @@ public final class BareGroup implements AutoCloseable {
             int id = replica;
             starting.add(threads.start("replica-" + id, () -> {
                 BareReplica bare = new BareReplica(services.get());
-// A replica that falls behind stays behind, as with the artifact's own state transfer switched off.
-NoStateTransfer recovery = new NoStateTransfer(layer -> layers.set(id, layer), reason -> {});
+                // A replica that falls behind stays behind, as with the artifact's own state transfer switched off.
+                NoStateTransfer recovery = new NoStateTransfer(layer -> {}, reason -> {});
                 return new ServiceReplica(
                         settings.of(id), new MemoryBasedViewStorage(), bare, recovery, null, new DefaultReplier());
             }));
@@ -125,37 +108,6 @@ NoStateTransfer recovery = new NoStateTransfer(layer -> layers.set(id, layer), r
         AsynchServiceProxy proxy = threads.call(
                 "connect a client", () -> new AsynchServiceProxy(settings.of(id), new MemoryBasedViewStorage()));
         proxy.setInvokeTimeout(INVOKE_SECONDS_MAX);
-        closing.add(proxy::close);
         return proxy::invokeOrdered;
-    }
-
-    /** Replicas before clients: the artifact ends the event loops of those clients that are still connected. */
-    @Override
-    public void close() {
-        threads.call("end", () -> {
-            for (int replica = 0; replica < REPLICAS; replica++) {
-                end(replica);
-            }
-            closing.forEach(Runnable::run);
-            return REPLICAS;
-        });
-        boolean ended = threads.end();
-        QuietOutput.remove();
-        if (!ended) {
-            throw new LoadFailedException("the bare artifact left threads behind: " + threads.alive());
-        }
-    }
-
-    private void end(int replica) {
-        TOMLayer layer = layers.get(replica);
-        if (layer != null) {
-            layer.shutdown();
-        }
-        int port = hosts.getServerToServerPort(replica);
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write(OUTSIDER); // wakes its listener, which then notices the shutdown
-        } catch (IOException e) {
-            return; // it had ended before
-        }
     }
 }

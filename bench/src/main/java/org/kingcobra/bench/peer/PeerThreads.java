@@ -1,7 +1,6 @@
 package org.kingcobra.bench.peer;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -13,8 +12,6 @@ import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 /** All threads of the peer: its replicas and its clients start theirs from here, and inherit this group. */
 final class PeerThreads extends QuietThreads {
     private static final long CALL_SECONDS_MAX = 60;
-    private static final long END_SECONDS_MAX = 20;
-    private static final long ROUND_MILLIS = 50;
 
     /** The count of a thread group is an estimate. */
     private static final int SPARE = 16;
@@ -60,34 +57,10 @@ final class PeerThreads extends QuietThreads {
      * again.
      */
     void wakeSleepingReceivers() {
-        alive().stream()
+        Thread[] threads = new Thread[activeCount() + SPARE];
+        Arrays.stream(threads, 0, enumerate(threads))
                 .filter(thread ->
                         thread.getName().startsWith("Receiver for") && thread.getState() == Thread.State.TIMED_WAITING)
                 .forEach(Thread::interrupt);
-    }
-
-    /** Waits until every thread has ended, however long it sleeps. Returns whether they did in time. */
-    boolean end() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS_MAX);
-        List<Thread> left = alive();
-        while (!left.isEmpty() && System.nanoTime() - deadline < 0) {
-            left.stream().filter(thread -> thread.getName().contains(" for ")).forEach(Thread::interrupt);
-            try {
-                left.get(0).join(ROUND_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
-            left = alive();
-        }
-        return left.isEmpty();
-    }
-
-    /** The artifact never ends an event loop that has no client. Such a loop is idle and ends with its JVM, so none counts. */
-    List<Thread> alive() {
-        Thread[] threads = new Thread[activeCount() + SPARE];
-        return Arrays.stream(threads, 0, enumerate(threads))
-                .filter(thread -> !thread.getName().startsWith("nioEventLoopGroup"))
-                .toList();
     }
 }

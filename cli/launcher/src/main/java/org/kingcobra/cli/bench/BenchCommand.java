@@ -3,13 +3,10 @@ package org.kingcobra.cli.bench;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import org.kingcobra.cli.Subcommand;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.BenchRun;
@@ -18,24 +15,22 @@ import org.kingcobra.bench.MeasurementScale;
 import org.kingcobra.bench.Section;
 import org.kingcobra.bench.compare.ClassPaths;
 import org.kingcobra.bench.compare.MeasuredService;
-import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.load.internal.LoadFailedException;
-import org.kingcobra.bench.peer.SilentRunner;
+import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bench.report.Report;
 import org.kingcobra.bench.report.TextTable;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.server.KingCobra;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "bench",
@@ -122,7 +117,6 @@ public final class BenchCommand extends Subcommand {
     @Option(names = "--json", description = "print one JSON object instead of the table")
     private boolean json;
 
-
     @Override
     public Integer call() throws UsageException {
         if (html != null) {
@@ -166,7 +160,7 @@ public final class BenchCommand extends Subcommand {
                 payloadBytes == null ? List.of() : List.of(payloadBytes.toString()),
                 html != null,
                 this::warn);
-        Report report = SilentRunner.call(() -> measure(settings));
+        Report report = measure(settings);
         out().append(json ? JsonReport.of(report) + "\n" : TextTable.of(report)).flush();
         if (html != null) {
             OutputFile.write(html, BenchPage.of(report));
@@ -220,7 +214,7 @@ public final class BenchCommand extends Subcommand {
     }
 
     private void checkCombination() {
-        
+
         List<Section> parts =
                 selection().stream().flatMap(name -> Section.of(name).stream()).toList();
         expect(
@@ -247,7 +241,7 @@ public final class BenchCommand extends Subcommand {
         MeasurementScale scale = windows == null ? defaults : defaults.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();
-        
+
         ProgressPrinter progress = new ProgressPrinter(err());
         BenchRun benchRun = new BenchRun(scale, engine, selection(), progress::at, sentences -> {
             summary.addAll(sentences);
@@ -258,5 +252,4 @@ public final class BenchCommand extends Subcommand {
         List<BenchRow> rows = benchRun.run(settings, KingCobra.class);
         return new Report(machine, engine, scale.pace(), rows, benchRun.figures(), summary);
     }
-
 }
