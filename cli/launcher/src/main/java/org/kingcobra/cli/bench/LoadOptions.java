@@ -1,20 +1,19 @@
 package org.kingcobra.cli.bench;
 
 import static java.util.Objects.requireNonNullElse;
-
 import static org.kingcobra.cli.UsageException.expect;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.load.LoadGenerator;
 import org.kingcobra.bench.load.internal.RateSweep;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.cli.DurationText;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
@@ -110,22 +109,15 @@ final class LoadOptions {
 
     /** A number without a unit means seconds, as in the other commands. */
     static final class TimeConverter implements ITypeConverter<Duration> {
-        private static final Pattern TIME = Pattern.compile("(\\d{1,6})(ms|s|m|h|)");
+        /** The load generator counts in nanoseconds, which overflow after 292 years. */
+        private static final int DAYS_MAX = 36_500;
 
         @Override
         public Duration convert(String text) {
-            Matcher time = TIME.matcher(text);
-            if (!time.matches()) {
-                throw new TypeConversionException(
-                        "expected a time such as 500ms, 30s, 5m or 1h, got " + SafeText.of(text));
-            }
-            long amount = Long.parseLong(time.group(1));
-            return switch (time.group(2)) {
-                case "ms" -> Duration.ofMillis(amount);
-                case "m" -> Duration.ofMinutes(amount);
-                case "h" -> Duration.ofHours(amount);
-                default -> Duration.ofSeconds(amount);
-            };
+            return DurationText.parse(text.matches("\\d+") ? text + "s" : text)
+                    .filter(time -> time.toDays() <= DAYS_MAX)
+                    .orElseThrow(() -> new TypeConversionException(
+                            "expected a time such as 500ms, 30s, 5m or 1h, got " + SafeText.of(text)));
         }
     }
 
@@ -174,5 +166,4 @@ final class LoadOptions {
             OutputFile.check(hdrLog);
         }
     }
-
 }

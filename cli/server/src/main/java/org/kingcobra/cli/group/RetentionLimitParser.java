@@ -6,6 +6,7 @@ import com.google.common.math.LongMath;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.kingcobra.cli.DurationText;
 
 /** Reads the limits of a retention. Each needs a unit, because a misread number would delete data. */
 final class RetentionLimitParser {
@@ -14,11 +15,9 @@ final class RetentionLimitParser {
     private RetentionLimitParser() {}
 
     static Duration age(String text) {
-        checkArgument(
-                text.matches("\\d{1,9}[dhms]"),
-                "expected an age with the unit d, h, m or s, such as 90d, got '%s'",
-                text);
-        return Duration.parse((text.endsWith("d") ? "P" : "PT") + text);
+        return DurationText.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "expected an age with the unit d, h, m or s, such as 90d, got '" + text + "'"));
     }
 
     /** As in Kubernetes, G is a power of 1,000, and Gi one of 1,024. */

@@ -4,10 +4,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.cli.DurationText;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.RoundBuffer.Repeated;
@@ -19,7 +18,6 @@ import picocli.CommandLine.Option;
 
 /** The options that interpret a file of readings. They are the same for every subcommand that reads one. */
 public final class ReadingOptions {
-    private static final Pattern SPAN = Pattern.compile("([1-9][0-9]{0,4})(ms|s|m|h|d)");
     private static final long SPAN_NANOS_MAX = TimeUnit.DAYS.toNanos(366);
 
     /** The interval lengths that the advice may propose. */
@@ -144,20 +142,8 @@ public final class ReadingOptions {
     }
 
     static Optional<Long> spanNanos(String text) {
-        Matcher span = SPAN.matcher(text);
-        return Optional.of(span)
-                .filter(Matcher::matches)
-                .map(found -> unit(found.group(2)).toNanos(Long.parseLong(found.group(1))))
-                .filter(nanos -> nanos <= SPAN_NANOS_MAX);
-    }
-
-    private static TimeUnit unit(String symbol) {
-        return switch (symbol) {
-            case "ms" -> TimeUnit.MILLISECONDS;
-            case "s" -> TimeUnit.SECONDS;
-            case "m" -> TimeUnit.MINUTES;
-            case "h" -> TimeUnit.HOURS;
-            default -> TimeUnit.DAYS;
-        };
+        return DurationText.parse(text)
+                .map(TimeUnit.NANOSECONDS::convert)
+                .filter(nanos -> nanos > 0 && nanos <= SPAN_NANOS_MAX);
     }
 }

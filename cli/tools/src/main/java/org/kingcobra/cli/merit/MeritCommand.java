@@ -1,20 +1,16 @@
 package org.kingcobra.cli.merit;
 
-import org.kingcobra.cli.Subcommand;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
@@ -29,8 +25,10 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.cli.DurationText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
+import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
@@ -39,9 +37,7 @@ import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.client.CourtReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "merit",
@@ -57,7 +53,6 @@ import picocli.CommandLine.Spec;
             "Exit status: 0 on success, 2 for invalid usage or a malformed row."
         })
 public final class MeritCommand extends Subcommand {
-    private static final Pattern SPAN = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)([smhd])");
 
     @Option(
             names = "--ratings",
@@ -150,25 +145,12 @@ public final class MeritCommand extends Subcommand {
         if (halfLife.isEmpty() || !mayFade()) {
             return halfLife.isEmpty() ? Merit.HALF_LIFE_MILLIS : Long.MAX_VALUE;
         }
-        Matcher span = SPAN.matcher(halfLife.get());
-        long millis = span.matches()
-                ? Math.round(
-                        Double.parseDouble(span.group(1)) * unit(span.group(2)).toMillis(1))
-                : 0;
+        long millis = DurationText.parse(halfLife.get()).map(Duration::toMillis).orElse(0L);
         if (millis == 0) {
             throw new UsageException("invalid --half-life: expected a time such as 12h or 30d, or never, got "
                     + SafeText.of(halfLife.get()));
         }
         return millis;
-    }
-
-    private static TimeUnit unit(String symbol) {
-        return switch (symbol) {
-            case "s" -> TimeUnit.SECONDS;
-            case "m" -> TimeUnit.MINUTES;
-            case "h" -> TimeUnit.HOURS;
-            default -> TimeUnit.DAYS;
-        };
     }
 
     /** Keys go by their names in the configuration, or else by their 64 hexadecimal digits. */
@@ -231,8 +213,8 @@ public final class MeritCommand extends Subcommand {
         Merit<String> merit =
                 Merit.of(citations, seeds, time.map(Instant::toEpochMilli).orElse(0L), halfLifeMillis);
         merit.fadedAgeMillis()
-                .ifPresent(
-                        age -> warn("all merit has faded, because the seeds' ratings keep less than 1 % of their weight:"
+                .ifPresent(age ->
+                        warn("all merit has faded, because the seeds' ratings keep less than 1 % of their weight:"
                                 + " give a longer half-life, such as --half-life "
                                 + (TimeUnit.MILLISECONDS.toDays(age) + 1)
                                 + "d or --half-life never"));
@@ -257,5 +239,4 @@ public final class MeritCommand extends Subcommand {
         }
         out().flush();
     }
-
 }
