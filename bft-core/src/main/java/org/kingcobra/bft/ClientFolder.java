@@ -1,5 +1,7 @@
 package org.kingcobra.bft;
 
+import static org.kingcobra.bft.internal.util.ByteStrings.checksum;
+
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,7 +13,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.kingcobra.bft.internal.util.FolderLock;
 
 /**
@@ -95,12 +96,6 @@ public final class ClientFolder implements ClientMemory, AutoCloseable {
         return length > 0
                 && length <= bytes.size() - at - HEADER_BYTES
                 && checksum == checksum(bytes.substring(at + HEADER_BYTES, at + HEADER_BYTES + length));
-    }
-
-    private static int checksum(ByteString entry) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(entry.asReadOnlyByteBuffer());
-        return (int) checksum.getValue();
     }
 
     @Override

@@ -95,9 +95,9 @@ public final class JsonDecoder {
     private String message(DataType type, ByteString bytes) throws IOException, MalformedStateException {
         onMessage.accept(type, bytes);
         if (type.form() == Form.DURATION) {
-            return quoted(RecordCodec.of(Duration.class).decode(bytes).toString());
+            return SafeText.json(RecordCodec.of(Duration.class).decode(bytes).toString());
         } else if (type.form() == Form.INSTANT) {
-            return quoted(RecordCodec.of(Instant.class).decode(bytes).toString());
+            return SafeText.json(RecordCodec.of(Instant.class).decode(bytes).toString());
         }
         ListMultimap<Integer, String> values = fields(type, bytes.newCodedInput());
         StringJoiner object = new StringJoiner(",", "{", "}");
@@ -112,7 +112,7 @@ public final class JsonDecoder {
             if (type.form() == Form.BOX) {
                 return value;
             } else if (type.form() == Form.RECORD || member.label() != Label.OPTIONAL || !found.isEmpty()) {
-                object.add(quoted(member.name()) + ":" + value);
+                object.add(SafeText.json(member.name()) + ":" + value);
             }
         }
         return object.toString();
@@ -130,7 +130,7 @@ public final class JsonDecoder {
     private String property(DataType entry, ByteString bytes) throws IOException, MalformedStateException {
         ListMultimap<Integer, String> values = fields(entry, bytes.newCodedInput());
         String key = single(entry.members().get(0), values);
-        return (key.startsWith("\"") ? key : quoted(key)) + ":"
+        return (key.startsWith("\"") ? key : SafeText.json(key)) + ":"
                 + single(entry.members().get(1), values);
     }
 
@@ -164,18 +164,18 @@ public final class JsonDecoder {
     private String value(DataType type, CodedInputStream input) throws IOException, MalformedStateException {
         return switch (type.form()) {
             case RECORD, BOX, UNION, GENERATED, DURATION, INSTANT -> nested(type, input.readBytes());
-            case ENUM -> quoted(member(type, input.readEnum()).name());
+            case ENUM -> SafeText.json(member(type, input.readEnum()).name());
             case BOOL -> Boolean.toString(input.readBool());
             case BYTE, SHORT, INT32 -> Long.toString(input.readInt64());
-            case INT64 -> quoted(Long.toString(input.readInt64()));
+            case INT64 -> SafeText.json(Long.toString(input.readInt64()));
             case UINT32 -> Long.toUnsignedString(input.readUInt64());
-            case UINT64 -> quoted(Long.toUnsignedString(input.readUInt64()));
+            case UINT64 -> SafeText.json(Long.toUnsignedString(input.readUInt64()));
             case SINT32 -> Long.toString(input.readSInt64());
-            case SINT64 -> quoted(Long.toString(input.readSInt64()));
+            case SINT64 -> SafeText.json(Long.toString(input.readSInt64()));
             case FIXED32 -> Integer.toUnsignedString(input.readFixed32());
-            case FIXED64 -> quoted(Long.toUnsignedString(input.readFixed64()));
+            case FIXED64 -> SafeText.json(Long.toUnsignedString(input.readFixed64()));
             case SFIXED32 -> Integer.toString(input.readSFixed32());
-            case SFIXED64 -> quoted(Long.toString(input.readSFixed64()));
+            case SFIXED64 -> SafeText.json(Long.toString(input.readSFixed64()));
             case FLOAT -> real(Float.toString(input.readFloat()));
             case DOUBLE -> real(Double.toString(input.readDouble()));
             case CHARACTER -> "\"" + escaped((char) input.readInt32()) + "\"";
@@ -192,8 +192,8 @@ public final class JsonDecoder {
                     ZONE_OFFSET,
                     PERIOD,
                     CURRENCY -> SafeText.json(input.readBytes());
-            case BIG_DECIMAL, BIG_INTEGER -> quoted(new BigDecimal(input.readString()).toString());
-            case BYTES, CLIENT_ID, DIGEST -> quoted(HexFormat.of().formatHex(input.readByteArray()));
+            case BIG_DECIMAL, BIG_INTEGER -> SafeText.json(new BigDecimal(input.readString()).toString());
+            case BYTES, CLIENT_ID, DIGEST -> SafeText.json(HexFormat.of().formatHex(input.readByteArray()));
         };
     }
 
@@ -206,10 +206,6 @@ public final class JsonDecoder {
 
     /** JSON has no numbers for NaN and the infinities. */
     private static String real(String text) {
-        return text.endsWith("NaN") || text.endsWith("Infinity") ? quoted(text) : text;
-    }
-
-    private static String quoted(String text) {
-        return SafeText.json(ByteString.copyFromUtf8(text));
+        return text.endsWith("NaN") || text.endsWith("Infinity") ? SafeText.json(text) : text;
     }
 }

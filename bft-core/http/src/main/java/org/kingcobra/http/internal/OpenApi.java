@@ -211,20 +211,12 @@ public final class OpenApi {
     }
 
     private static List<Object> streamParameters() {
-        Map<String, Object> position = ImmutableMap.of(
-                "type",
-                "string",
-                "description",
-                "The id after which the stream begins, or '" + RetainedEventStream.OLDEST + "'.");
+        Map<String, Object> position =
+                describedText("The id after which the stream begins, or '" + RetainedEventStream.OLDEST + "'.");
         return List.of(
                 parameter(HttpApi.SUBJECT, "query", false, TEXT),
                 parameter(HttpApi.SUBJECTS, "query", false, TEXT),
-                parameter(
-                        HttpApi.KEY,
-                        "query",
-                        false,
-                        ImmutableMap.of(
-                                "type", "string", "description", "In place of a subject that is a key: its name.")),
+                parameter(HttpApi.KEY, "query", false, describedText("In place of a subject that is a key: its name.")),
                 parameter(HttpApi.AFTER, "query", false, position),
                 parameter(HttpApi.LAST_EVENT_ID, "header", false, position));
     }
@@ -312,6 +304,10 @@ public final class OpenApi {
         return ImmutableMap.of("$ref", "#/components/schemas/" + name);
     }
 
+    private static Map<String, Object> describedText(String description) {
+        return ImmutableMap.of("type", "string", "description", description);
+    }
+
     private static Map<String, Object> typed(String type, String format) {
         return ImmutableMap.of("type", type, "format", format);
     }
@@ -339,21 +335,12 @@ public final class OpenApi {
             case FLOAT, DOUBLE -> either("FloatingPoint", typed("number", "double"), NOT_FINITE);
             case STRING, CHARACTER -> TEXT;
             case BYTES, DIGEST -> ImmutableMap.of("type", "string", "contentEncoding", "base16");
-            case CLIENT_ID ->
-                ImmutableMap.of(
-                        "type",
-                        "string",
-                        "description",
-                        "A key of 64 hexadecimal digits, or its name in the gateway's folder.");
+            case CLIENT_ID -> describedText("A key of 64 hexadecimal digits, or its name in the gateway's folder.");
             case UUID -> typed("string", "uuid");
             case LOCAL_DATE -> typed("string", "date");
             case INSTANT, OFFSET_DATE_TIME -> typed("string", "date-time");
             case LOCAL_TIME, LOCAL_DATE_TIME, OFFSET_TIME, YEAR, YEAR_MONTH, MONTH_DAY, ZONE_OFFSET, PERIOD, CURRENCY ->
-                ImmutableMap.of(
-                        "type",
-                        "string",
-                        "description",
-                        TextType.valueOf(type.form().name()).description());
+                describedText(TextType.valueOf(type.form().name()).description());
             case DURATION -> DURATION;
         };
     }

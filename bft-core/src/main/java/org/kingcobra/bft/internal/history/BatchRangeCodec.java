@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.history;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static org.kingcobra.bft.internal.util.ByteStrings.checksum;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -134,12 +134,6 @@ final class BatchRangeCodec {
                         .putInt(checksum(body))
                         .array())
                 .concat(body);
-    }
-
-    private static int checksum(ByteString body) {
-        CRC32C crc = new CRC32C();
-        crc.update(body.asReadOnlyByteBuffer());
-        return (int) crc.getValue();
     }
 
     /** @param expectedAfter the sequence of the result's start, if even that is unreadable */

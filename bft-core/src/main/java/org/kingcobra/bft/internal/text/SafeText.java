@@ -33,6 +33,11 @@ public final class SafeText {
     }
 
     /** A JSON string in ASCII, so that untrusted text can neither end a line nor act on a terminal. */
+    public static String json(String text) {
+        return json(ByteString.copyFromUtf8(text));
+    }
+
+    /** The same for text in UTF-8. */
     public static String json(ByteString text) {
         StringBuilder quoted = new StringBuilder("\"");
         text.toStringUtf8().chars().forEach(character -> {

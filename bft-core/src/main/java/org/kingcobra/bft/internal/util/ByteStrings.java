@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * Operations on byte strings for the hot path. They avoid the copies and iterators of {@code ByteString}'s own methods.
@@ -22,6 +23,13 @@ public final class ByteStrings {
     }
 
     private ByteStrings() {}
+
+    /** The CRC-32C of the bytes. */
+    public static int checksum(ByteString bytes) {
+        CRC32C crc = new CRC32C();
+        feed(bytes, crc::update);
+        return (int) crc.getValue();
+    }
 
     /** Passes all bytes to a sink, without copying them. */
     public static void feed(ByteString bytes, Sink sink) {

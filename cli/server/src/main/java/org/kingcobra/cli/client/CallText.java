@@ -242,8 +242,7 @@ final class CallText {
                 .filter(text -> !text.isEmpty())
                 .map(text -> PLAIN_REFERENCE.matcher(text).matches()
                         ? " for " + text
-                        : ". The payer's own words, which the group has not checked: "
-                                + SafeText.json(ByteString.copyFromUtf8(text)))
+                        : ". The payer's own words, which the group has not checked: " + SafeText.json(text))
                 .orElse("");
         return names.name(payment.from()) + " paid " + names.name(payment.to()) + " " + payment.amount() + purpose
                 + ".";

@@ -1,7 +1,6 @@
 package org.kingcobra.cli.client;
 
 import com.google.common.primitives.Ints;
-import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -53,7 +52,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                         new Join(
                                 words.get(0),
                                 words.stream().skip(1).findFirst().map(bond -> Interpreter.number("a bond", bond, 0))),
-                        "joined=" + quoted(words.get(0)));
+                        "joined=" + SafeText.json(words.get(0)));
             case LEAVE -> new Plan(new Leave(), "");
             case ACCEPT -> new Plan(new AcceptGoods(names.request(words.get(0))), "accepted=" + words.get(0));
             case DISPUTE -> new Plan(new Dispute(names.request(words.get(0))), "");
@@ -120,9 +119,10 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
     }
 
     private String row(MemberRecord member) {
-        StringBuilder row = new StringBuilder("member=" + names.name(member.key()) + " name=" + quoted(member.name())
-                + " standing=" + member.standing() + " bond=" + member.bond() + " qos="
-                + BigDecimal.valueOf(member.availability().qosMillionths() / 1_000, 3));
+        StringBuilder row =
+                new StringBuilder("member=" + names.name(member.key()) + " name=" + SafeText.json(member.name())
+                        + " standing=" + member.standing() + " bond=" + member.bond() + " qos="
+                        + BigDecimal.valueOf(member.availability().qosMillionths() / 1_000, 3));
         member.availability()
                 .attendance()
                 .ifPresent(attendance -> row.append(" arbiter-last-seen=")
@@ -132,15 +132,16 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
         member.integrity()
                 .sentence()
                 .ifPresent(sentence -> row.append(" verdict=" + sentence.verdict() + " offence="
-                        + quoted(sentence.offence()) + " until=" + seconds(sentence.until())));
+                        + SafeText.json(sentence.offence()) + " until=" + seconds(sentence.until())));
         member.integrity()
                 .scores()
                 .forEach(score -> row.append(" score=")
-                        .append(quoted(score.offence() + ": " + score.points() + " of "
+                        .append(SafeText.json(score.offence() + ": " + score.points() + " of "
                                 + 16 * score.test().thresholdBits())));
         member.notes()
                 .forEach(note -> row.append(" note=")
-                        .append(quoted(note.kind() + " of " + note.type() + ": " + Statuses.render(note.observed()))));
+                        .append(SafeText.json(
+                                note.kind() + " of " + note.type() + ": " + Statuses.render(note.observed()))));
         return row.toString();
     }
 
@@ -151,7 +152,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
         return (track.votesWith() + track.votesAgainst() + track.seatsIdle() > 0 ? votes : "")
                 + (track.claimsWon() + track.claimsLost() > 0 ? claims : "")
                 + track.namedFor().stream()
-                        .map(offence -> " named=" + quoted(offence))
+                        .map(offence -> " named=" + SafeText.json(offence))
                         .collect(Collectors.joining());
     }
 
@@ -162,7 +163,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
 
     private String row(CourtCase open) {
         Matter matter = open.matter();
-        return "case=" + open.number() + " offence=" + quoted(matter.offence()) + " claimant="
+        return "case=" + open.number() + " offence=" + SafeText.json(matter.offence()) + " claimant="
                 + names.name(matter.claimant()) + " accused="
                 + names.name(matter.accused()) + " phase=" + open.phase() + " until=" + seconds(open.deadline())
                 + " awaits="
@@ -176,14 +177,10 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                 + verdict.victim()
                         .map(victim -> (verdict.outcome().isPresent() ? " claimant=" : " victim=") + names.name(victim))
                         .orElse("")
-                + " at=" + seconds(verdict.at()) + " why=" + quoted(verdict.explanation());
+                + " at=" + seconds(verdict.at()) + " why=" + SafeText.json(verdict.explanation());
     }
 
     private static String seconds(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS).toString();
-    }
-
-    private static String quoted(String text) {
-        return SafeText.json(ByteString.copyFromUtf8(text));
     }
 }

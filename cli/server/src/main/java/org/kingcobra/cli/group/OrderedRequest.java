@@ -102,7 +102,7 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
 
     public String json(long batch) {
         return "{\"batch\":" + batch + ",\"caller\":\"" + caller + "\",\"type\":"
-                + SafeText.json(ByteString.copyFromUtf8(type)) + ",\"base64\":\""
+                + SafeText.json(type) + ",\"base64\":\""
                 + Base64.getEncoder().encodeToString(body.toByteArray()) + "\"}";
     }
 
@@ -119,6 +119,6 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
 
     /** A name that any client may have chosen, in quotes unless it is plain. */
     public static String word(String text) {
-        return NAME.matchesAllOf(text) && !text.isEmpty() ? text : SafeText.json(ByteString.copyFromUtf8(text));
+        return NAME.matchesAllOf(text) && !text.isEmpty() ? text : SafeText.json(text);
     }
 }

@@ -53,7 +53,7 @@ public final class CallDecoder {
                     + OrderedRequest.word(call.reply().statusName())
                     + (answer.equals(NULL) ? "" : " " + answer)
                     + call.requestId()
-                            .map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + quoted(id) + ")")
+                            .map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + SafeText.json(id) + ")")
                             .orElse("")
                     + (call.proposal() == 0
                             ? ""
@@ -63,11 +63,11 @@ public final class CallDecoder {
         String json() {
             return "{\"batch\":" + call.batch() + ",\"time\":\"" + call.time() + "\",\"caller\":\"" + call.caller()
                     + "\",\"party\":"
-                    + call.signed().caller().party().map(CallDecoder::quoted).orElse(NULL)
-                    + ",\"kind\":\"" + kind() + "\",\"type\":" + quoted(type) + ",\"request\":" + request
-                    + ",\"status\":" + quoted(call.reply().statusName()) + ",\"answer\":" + answer
+                    + call.signed().caller().party().map(SafeText::json).orElse(NULL)
+                    + ",\"kind\":\"" + kind() + "\",\"type\":" + SafeText.json(type) + ",\"request\":" + request
+                    + ",\"status\":" + SafeText.json(call.reply().statusName()) + ",\"answer\":" + answer
                     + ",\"requestId\":"
-                    + call.requestId().map(CallDecoder::quoted).orElse(NULL)
+                    + call.requestId().map(SafeText::json).orElse(NULL)
                     + ",\"isRepeat\":" + call.isRepeat() + ",\"proposal\":"
                     + (call.proposal() == 0 ? NULL : Long.toString(call.proposal())) + "}";
         }
@@ -131,7 +131,7 @@ public final class CallDecoder {
 
     private static String inWords(ByteString change) {
         try {
-            return quoted(AuthorityCommands.Command.decode(change).toString());
+            return SafeText.json(AuthorityCommands.Command.decode(change).toString());
         } catch (IllegalArgumentException e) {
             return JsonDecoder.undecoded(change);
         }
@@ -159,9 +159,5 @@ public final class CallDecoder {
         return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8())
                 ? SafeText.json(bytes)
                 : JsonDecoder.undecoded(bytes);
-    }
-
-    static String quoted(String text) {
-        return SafeText.json(ByteString.copyFromUtf8(text));
     }
 }
