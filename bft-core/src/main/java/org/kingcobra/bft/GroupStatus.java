@@ -163,6 +163,11 @@ public record GroupStatus(List<MemberStatus> replicas) {
                 .findFirst();
     }
 
+    /** Whether the replica with this id counts towards quorums. */
+    public boolean votes(int replicaId) {
+        return voters().anyMatch(voter -> voter.id() == replicaId);
+    }
+
     private Stream<MemberStatus> voters() {
         return replicas.stream().filter(MemberStatus::votes);
     }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -28,10 +29,11 @@ final class ServiceLines {
         status.replicas()
                 .forEach(replicaId ->
                         replicaId.report().ifPresent(report -> byReplica.put(replicaId.id(), report.services())));
-        return of(byReplica);
+        return of(byReplica, status::votes);
     }
 
-    static String of(SortedMap<Integer, List<ServiceStatus>> byReplica) {
+    /** One party may run many standbys, so only voters say which version is active, and who delays the next. */
+    static String of(SortedMap<Integer, List<ServiceStatus>> byReplica, Predicate<Integer> votes) {
         List<Integer> answering = List.copyOf(
                 Maps.filterValues(byReplica, services -> !services.isEmpty()).keySet());
         Map<String, Map<Integer, ServiceStatus>> byName = new TreeMap<>();
@@ -41,7 +43,8 @@ final class ServiceLines {
         List<String> settled = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         byName.forEach((name, reports) -> {
-            int version = mostReported(reports, ServiceStatus::activeVersion);
+            Map<Integer, ServiceStatus> ofVoters = Maps.filterKeys(reports, votes::test);
+            int version = ofVoters.isEmpty() ? 0 : mostReported(ofVoters, ServiceStatus::activeVersion);
             boolean isSettled = reports.size() == answering.size()
                     && reports.values().stream()
                             .allMatch(each -> each.oldestVersion() == version
@@ -50,8 +53,8 @@ final class ServiceLines {
             if (isSettled) {
                 settled.add(name + " " + version);
             } else {
-                lines.add("service " + name + ": " + active(reports, version) + "; " + runnable(reports, answering)
-                        + awaited(reports, version));
+                lines.add("service " + name + ": " + active(ofVoters, version) + "; " + runnable(reports, answering)
+                        + awaited(ofVoters, version));
             }
         });
         if (!settled.isEmpty()) {

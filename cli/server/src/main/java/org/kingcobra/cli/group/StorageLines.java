@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.ReplicaMetrics;
@@ -32,11 +33,12 @@ final class StorageLines {
                         .map(GroupStatus.SelfReport::storage)
                         .filter(stores -> !stores.isEmpty())
                         .ifPresent(stores -> byReplica.put(member.id(), stores)));
-        return of(byReplica);
+        return of(byReplica, status::votes);
     }
 
-    /** A store counts if most replicas report it, and then by the median. So a faulty replica cannot change the picture. */
-    static List<String> of(SortedMap<Integer, SortedMap<String, Usage>> byReplica) {
+    /** A store counts if most voters report it, and then by the median. So a faulty replica cannot change the picture. */
+    static List<String> of(SortedMap<Integer, SortedMap<String, Usage>> byReplica, Predicate<Integer> votes) {
+        long voters = byReplica.keySet().stream().filter(votes).count();
         ListMultimap<String, Usage> reports =
                 MultimapBuilder.treeKeys().arrayListValues().build();
         List<String> disks = new ArrayList<>();
@@ -52,7 +54,9 @@ final class StorageLines {
                 }
                 return;
             } else if (!name.equals(ReplicaMetrics.FILE_SYSTEM)) {
-                reports.put(name, usage);
+                if (votes.test(replicaId)) {
+                    reports.put(name, usage);
+                }
                 return;
             }
             disks.add("replica " + replicaId + " " + describe(usage));
@@ -66,7 +70,7 @@ final class StorageLines {
                     .sorted(Comparator.comparingLong(Usage::percent).thenComparingLong(Usage::bytes))
                     .toList()
                     .get(all.size() / 2);
-            if (2 * all.size() > byReplica.size() && (median.bytes() > 0 || name.equals(ReplicaMetrics.ALL_SERVICES))) {
+            if (2L * all.size() > voters && (median.bytes() > 0 || name.equals(ReplicaMetrics.ALL_SERVICES))) {
                 services.add(name + " " + describe(median));
                 if (median.percent() >= SERVICE_PERCENT) {
                     advice.add(name + ": " + median.percent()

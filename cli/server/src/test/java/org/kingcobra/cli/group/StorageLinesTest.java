@@ -15,10 +15,13 @@ class StorageLinesTest {
     private static final long GIB = 1L << 30;
 
     @Test
-    void aFaultyReplicaNeitherHidesAFullServiceNorInventsOne() {
+    void aFaultyReplicaAndItsStandbysNeitherHideAFullServiceNorInventOne() {
         SortedMap<Integer, SortedMap<String, Usage>> reports = new TreeMap<>();
         for (int id = 0; id < 3; id++) {
             reports.put(id, new TreeMap<>(Map.of("orders", new Usage(4 * GIB, 8 * GIB), "idle", new Usage(0, GIB))));
+        }
+        for (int standby = 4; standby < 9; standby++) {
+            reports.put(standby, ImmutableSortedMap.of("ghost", new Usage(GIB, GIB)));
         }
         reports.put(
                 3,
@@ -35,7 +38,7 @@ class StorageLinesTest {
                         "disks: replica 3 90 % of 10 GiB",
                         "replica 3: its disk is 90 % full. Enlarge it.",
                         "orders: 50 % full, and a single client can use only about half of the capacity. See docs/explanation/state-on-disk.md."),
-                StorageLines.of(reports));
+                StorageLines.of(reports, id -> id < 4));
     }
 
     @Test
@@ -47,6 +50,6 @@ class StorageLinesTest {
                 List.of(
                         "history disks: replica 2 80 % of 10 GiB",
                         "replica 2: its history disk is 80 % full, and the replica stops voting when it is full. Enlarge it, or set --history-max-size."),
-                StorageLines.of(byReplica));
+                StorageLines.of(byReplica, id -> false));
     }
 }
