@@ -183,7 +183,7 @@ public record Mount(
         }
         checkArgument(
                 unread.isEmpty(),
-                "no service reads the setting %s: correct the name in kingcobra init --set, or mount its service with --service or Services.mount(factory, settings)",
+                "no service reads the setting %s: correct the name where you set it, such as in kingcobra init --set, or mount its service with --service or Services.mount(factory, settings)",
                 String.join(", ", unread));
     }
 

@@ -50,7 +50,8 @@ public final class Replicas {
      * @param n the number of replicas, from 1 to 100
      * @param mounts the services to run, which must be the same on all replicas
      * @return the running group, which the caller must close
-     * @throws IllegalArgumentException if {@code n} is out of range, or a service fails the determinism check
+     * @throws IllegalArgumentException if {@code n} is out of range, no service reads a given setting, or a service
+     *     fails the determinism check
      * @throws GroupStartException if the group does not start
      */
     public static ReplicaGroup embedded(int n, Mount... mounts) {
@@ -64,8 +65,8 @@ public final class Replicas {
      * @param options the group's storage, clock and other settings
      * @param mounts the services to run, which must be the same on all replicas
      * @return the running group, which the caller must close
-     * @throws IllegalArgumentException if {@code n} is out of range, the options conflict, or a service fails the
-     *     determinism check
+     * @throws IllegalArgumentException if {@code n} is out of range, the options conflict, no service reads a given
+     *     setting, or a service fails the determinism check
      * @throws GroupStartException if the folder cannot be used, the engine is missing or does not start, or the
      *     replicas do not agree on an initial time
      */

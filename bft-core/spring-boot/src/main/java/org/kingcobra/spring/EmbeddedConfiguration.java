@@ -2,6 +2,7 @@ package org.kingcobra.spring;
 
 import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
@@ -97,9 +98,11 @@ final class EmbeddedConfiguration {
             KingCobraProperties properties, GroupOptions options, Identity identity, ObjectProvider<Mount> services) {
         Mount[] mounts = ReplicaSettings.mounts(services, IdempotencyService::mount);
         int replicas = properties.embedded().replicas();
-        ReplicaGroup group = SetupException.checked(
-                "the Mount beans and the properties under kingcobra.embedded",
-                () -> Replicas.embedded(replicas, options, mounts));
+        ReplicaGroup group =
+                SetupException.checked("the Mount beans and the properties under kingcobra.embedded", () -> {
+                    Mount.checkSettings(List.of(mounts), properties.embedded().settings());
+                    return Replicas.embedded(replicas, options, mounts);
+                });
         options.folder()
                 .ifPresentOrElse(
                         folder -> LOG.info(

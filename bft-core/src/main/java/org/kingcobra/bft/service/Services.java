@@ -13,6 +13,7 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.typed.ConfiguredFactory;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.MountChecks;
 import org.kingcobra.bft.model.Digest;
@@ -133,7 +134,8 @@ public final class Services {
     }
 
     private static Mount mount(int tag, String name, Function<Definition, ?> factory, Map<String, String> settings) {
-        return new Mount(tag, name, space -> new TypedService(space, factory, settings))
+        return new Mount(
+                        tag, name, new ConfiguredFactory(space -> new TypedService(space, factory, settings), settings))
                 .withVersions(Mount.FIRST_VERSION, dryRun(factory, settings).newestVersion());
     }
 

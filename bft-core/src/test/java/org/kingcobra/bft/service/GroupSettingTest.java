@@ -13,6 +13,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -105,6 +106,10 @@ class GroupSettingTest {
     void aWrongOrUnreadSettingAndAMissingServiceAreNamed() {
         assertRefused("shop.max cannot be 'x'", () -> shop(1, Map.of("shop.max", "x")));
         assertRefused("setting shop.fee, shop.max:", () -> Services.check(List.of(shop(1, Map.of())), INITIAL));
+        assertRefused(
+                "setting shop.mxa:",
+                () -> Replicas.embedded(1, shop(1, Map.of("shop.mxa", "5", "shop.fee", "1")))
+                        .close());
         Mount till = Services.mount("till", service -> {
             service.requires(Show.class);
             return service;

@@ -121,7 +121,7 @@ class ArchitectureTest {
             runtime: backup bft client crypto envelope execution history log logging membership message net order pool replica state transfer verify wire
             observe: bft idempotency runtime schema
             metrics: bft idempotency observe schema typed
-            embedded: bft client crypto determinism execution membership net replica runtime state wire
+            embedded: bft client crypto determinism execution membership net replica runtime state typed wire
             remote: backup bft client crypto determinism embedded envelope execution history idempotency log membership message net order replica runtime schema signer state wire
             bftsmart: bft client crypto embedded envelope execution membership replica runtime
             """;

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
+import org.kingcobra.bft.internal.typed.ConfiguredFactory;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
@@ -34,6 +36,7 @@ public final class GroupLauncher implements Replicas.Launcher {
 
     /** Starts a group whose messages pass through a wrapper of its links. The simulator injects faults there. */
     public static ReplicaGroup embedded(int n, GroupOptions options, UnaryOperator<Links> wrapper, Mount... mounts) {
+        checkSettings(List.of(mounts));
         DeterminismCheck.beforeStart(List.of(mounts));
         List<Identity> identities = identities(new GroupSize(n).n() + options.standbys(), options);
         List<ClientId> keys = identities.stream().map(Identity::id).toList();
@@ -84,6 +87,16 @@ public final class GroupLauncher implements Replicas.Launcher {
                             + e.getCause(),
                     e);
         }
+    }
+
+    private static void checkSettings(List<Mount> mounts) {
+        Map<String, String> given = new TreeMap<>();
+        for (Mount mount : mounts) {
+            if (mount.factory() instanceof ConfiguredFactory factory) {
+                given.putAll(factory.settings());
+            }
+        }
+        Mount.checkSettings(mounts, given);
     }
 
     @Override
