@@ -92,6 +92,20 @@ final class HistoryGapRepair {
         return Optional.empty();
     }
 
+    /**
+     * Whether each batch after the folder's newest checkpoint has its decision, which an audit needs. If not, the peer must pause.
+     * It is not suspected, because a correct peer drops the decisions that a newer checkpoint covers.
+     */
+    boolean isAuditable(int peer, BatchRange sent, long checkpoint, long nowMicros) {
+        if (sent.steps().stream()
+                .anyMatch(step ->
+                        step.after().sequence() > checkpoint && step.decision().isEmpty())) {
+            pausedUntilMicros.put(peer, nowMicros + RETRY_MICROS);
+            return false;
+        }
+        return true;
+    }
+
     /** A faulty peer could compress so many true batches that their file would be too large to read. */
     private static boolean fitsOneFile(BatchRange sent) {
         return sent.steps().stream()

@@ -103,6 +103,11 @@ final class HistoryRetention {
         checkpoint = Math.max(checkpoint, sequence);
     }
 
+    /** The sequence of the newest checkpoint in the folder; 0 if there is none. */
+    long checkpoint() {
+        return checkpoint;
+    }
+
     /** The date of this file. A fetched file takes that of the next one, because its batches are at least as old. */
     OptionalLong datedMicros(Path file) {
         Map.Entry<Path, KeptFile> next = files.ceilingEntry(file);

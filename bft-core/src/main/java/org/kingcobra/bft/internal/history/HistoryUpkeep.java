@@ -303,9 +303,11 @@ public final class HistoryUpkeep implements AutoCloseable {
                     host.ask(peer.get(), HistoryGapRepair.request(hole)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             Optional<BatchRange> proven = filling.onResponse(peer.get(), hole, response, nowMicros());
             if (proven.isPresent()) {
-                Path file = folder.newFile(proven.get().start());
-                store(file, proven.get(), BatchRangeCodec.encode(proven.get()));
-                add(file, proven.get());
+                if (filling.isAuditable(peer.get(), proven.get(), retention.checkpoint(), nowMicros())) {
+                    Path file = folder.newFile(proven.get().start());
+                    store(file, proven.get(), BatchRangeCodec.encode(proven.get()));
+                    add(file, proven.get());
+                }
             } else if (!response.isEmpty() && !filling.hasDeleted(peer.get(), hole)) {
                 host.suspect(peer.get(), "it sent batches that are not in the group's history");
             }

@@ -170,6 +170,19 @@ class HistoryUpkeepTest {
     }
 
     @Test
+    void batchesAfterTheNewestCheckpointAreFetchedOnlyWithTheirDecisions() throws Exception {
+        start(ReplicaOptions.DEFAULT.withHistoryMaxAge(Duration.ofDays(8)), 1, 30);
+        Machine behind = start(ReplicaOptions.DEFAULT, 1, 16);
+        assertTrue(behind.execute(behind.upkeep.writer(), 19, 19));
+        behind.turn();
+        assertEquals(2, behind.missing, "its only peer has compacted these batches");
+
+        start(ReplicaOptions.DEFAULT, 1, 19);
+        behind.turn();
+        behind.assertProves(1, 19);
+    }
+
+    @Test
     void aSizeLimitEndsTheFetchingOfOlderBatches() throws Exception {
         start(TWO_DAYS.withHistoryMaxAge(Duration.ofDays(8)), 1, 30);
         Machine small = start(ReplicaOptions.DEFAULT.withHistoryMaxBytes(20_000), 26, 30);
