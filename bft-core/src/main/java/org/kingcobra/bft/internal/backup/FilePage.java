@@ -3,6 +3,9 @@ package org.kingcobra.bft.internal.backup;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
@@ -12,8 +15,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
@@ -47,9 +52,17 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
         return bytes.array();
     }
 
+    private Range<Long> extent() {
+        return Range.closedOpen(position, position + size);
+    }
+
     /** Takes the pages that a reader's replay writes. The first few stay in the heap, and the others go to a temporary file. */
     static final class Scratch implements PageStore {
-        private long heapBytesLeft = 8 << 20;
+        private static final long HEAP_BYTES = 8 << 20;
+
+        private final RangeSet<Long> free = TreeRangeSet.create(List.of(Range.atLeast(0L)));
+        private long heapBytesLeft = HEAP_BYTES;
+        private long bytesUntilReclaim = HEAP_BYTES;
         private Path path = Path.of("");
         private @Nullable FileChannel file;
 
@@ -69,7 +82,16 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
                             StandardOpenOption.WRITE,
                             StandardOpenOption.DELETE_ON_CLOSE);
                 }
-                FilePage stored = new FilePage(path, file, file.position(), bytes.remaining(), page.digest());
+                int size = bytes.remaining();
+                long position = free.asRanges().stream()
+                        .filter(gap -> gap.contains(gap.lowerEndpoint() + Math.max(0, size - 1)))
+                        .findFirst()
+                        .orElseThrow()
+                        .lowerEndpoint();
+                FilePage stored = new FilePage(path, file, position, size, page.digest());
+                free.remove(stored.extent());
+                bytesUntilReclaim -= size;
+                file.position(position);
                 while (bytes.hasRemaining()) {
                     file.write(bytes);
                 }
@@ -77,6 +99,21 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
             } catch (IOException e) {
                 throw new UncheckedIOException(
                         "cannot write a temporary file (" + e + "): set java.io.tmpdir to a folder with free space", e);
+            }
+        }
+
+        /** Lets new pages overwrite all but these. It looks at them only after as many bytes were written as were last in use. */
+        void reclaim(Consumer<Consumer<Page>> inUse) {
+            if (bytesUntilReclaim < 0) {
+                bytesUntilReclaim = 0;
+                free.add(Range.atLeast(0L));
+                inUse.accept(page -> {
+                    if (page.source() instanceof FilePage stored && stored.file.equals(file)) {
+                        free.remove(stored.extent());
+                        bytesUntilReclaim += stored.size;
+                    }
+                });
+                bytesUntilReclaim = Math.max(bytesUntilReclaim, HEAP_BYTES);
             }
         }
     }

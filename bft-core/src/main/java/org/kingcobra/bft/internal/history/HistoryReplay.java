@@ -293,6 +293,7 @@ public final class HistoryReplay {
                     + USE_THE_RELEASE);
         }
         listener.executed(execution, calls, executor.agreedTimeMicros());
+        StoredGroup.reclaimPages(executor);
         listener.progress("batch", sequence, history.lastBatch());
     }
 }
