@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.internal.pool.RequestPool.Request;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -54,6 +55,8 @@ public final class RequestAdmission {
     private final TimeFreshness freshness;
     private final PayloadAnnouncer announcer;
     private final PeerRateLimit throttledClients = new PeerRateLimit(THROTTLED_PER_SECOND, 1_000_000);
+    /** A further envelope a second for each key of the authority, so that nobody can crowd out a suspended party's votes. */
+    private final PeerRateLimit throttledParties = new PeerRateLimit(1, 1_000_000);
 
     /** Envelopes to all replicas that were executed and answered here before they arrived, oldest first. */
     private final Set<Digest> overtaken = new LinkedHashSet<>();
@@ -92,7 +95,7 @@ public final class RequestAdmission {
         Validation.Applicant applicant = state.validation.admits(envelope, digest);
         if (applicant.account().isEmpty()) {
             return Admission.refused(applicant.refusal());
-        } else if (applicant.isThrottled() && !throttledClients.take(state.me, 1, state.nowMicros)) {
+        } else if (applicant.isThrottled() && !takeThrottled(applicant.account().get())) {
             return Admission.busy("this client is not permitted, or its party is suspended");
         }
         Request request = request(envelope, digest, applicant);
@@ -107,6 +110,17 @@ public final class RequestAdmission {
         return displaced.size() == dropped.size()
                 ? new Admission(Admission.Outcome.TAKEN, "", displaced)
                 : new Admission(Admission.Outcome.BUSY, Admission.FULL, displaced);
+    }
+
+    private boolean takeThrottled(ClientId account) {
+        int party = state.membership
+                .chain()
+                .newest()
+                .authority()
+                .map(authority -> authority.keys().indexOf(account))
+                .orElse(-1);
+        return throttledClients.take(state.me, 1, state.nowMicros)
+                || (party >= 0 && throttledParties.take(party, 1, state.nowMicros));
     }
 
     /**

@@ -12,12 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -76,6 +80,31 @@ class ForwardingTest {
             assertEquals(Admission.Outcome.TAKEN, submit(leader, "early " + i).outcome());
         }
         assertEquals(outcome, submit(leader, "requested").outcome());
+    }
+
+    @Test
+    void aFloodOfThrottledKeysLeavesEachSuspendedPartyOneRequest() {
+        List<ClientId> keys = IntStream.range(0, 3)
+                .mapToObj(client -> Identities.wellKnown("client " + client).id())
+                .toList();
+        TestReplica node = new TestReplica(2, Incarnation.first(4), SETTINGS, new TestReplica.Trust() {
+            @Override
+            public Applicant admits(ByteString envelope, Digest digest) {
+                return new Applicant(Optional.of(keys.get(envelope.byteAt(0) - '0')), "", /* isThrottled= */ true);
+            }
+        });
+        ConfigurationChain chain = TestReplica.MEMBERSHIP.chain();
+        Configuration governed =
+                new Configuration(1, chain.newest().members(), Optional.of(new Authority(keys.subList(0, 2), 2)));
+        node.replica.learn(chain.trusting(List.of(ConfigurationChain.ChainLink.unsigned(governed))));
+
+        List<Long> taken = IntStream.range(0, 3)
+                .mapToObj(client -> IntStream.range(1, 9)
+                        .filter(bytes -> submit(node, envelope(client, bytes)).outcome() == Admission.Outcome.TAKEN)
+                        .count())
+                .toList();
+
+        assertEquals(List.of(RequestAdmission.THROTTLED_PER_SECOND + 1L, 1L, 0L), taken);
     }
 
     private void watch(List<Effect> effects) {
