@@ -69,6 +69,20 @@ public final class Clients {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public static GroupStatus status(GroupConfig config, Duration timeout) {
-        return Replicas.network().status(config, timeout);
+        return status(config, Identities.generate(), timeout);
+    }
+
+    /**
+     * Asks every replica like {@link #status(GroupConfig, Duration)}, with a key. Only a key of the authority or of a
+     * replica also gets each party's {@linkplain GroupStatus.SelfReport#threadTime thread time}.
+     *
+     * @param config the addresses and public keys of the group's replicas
+     * @param identity the key that asks
+     * @param timeout how long to wait for a replica before reporting it as down
+     * @return the status of each replica
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public static GroupStatus status(GroupConfig config, Identity identity, Duration timeout) {
+        return Replicas.network().status(config, identity, timeout);
     }
 }

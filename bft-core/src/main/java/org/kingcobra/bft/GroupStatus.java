@@ -70,7 +70,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param services its mounts and their versions, by ascending tag; empty until it has started
      * @param storage see {@link ReplicaMetrics#storage}
      * @param roundTrips to each peer that answers it, by replica id: the least of the last eight samples
-     * @param threadTime see {@link ReplicaMetrics#threadTime}
+     * @param threadTime see {@link ReplicaMetrics#threadTime}; empty unless a key of the authority or of a replica has asked
      * @param catchUp its progress; empty unless it is catching up
      */
     public record SelfReport(

@@ -217,12 +217,13 @@ public final class Replicas {
         Client connect(GroupConfig config, Identity identity, ClientOptions options);
 
         /**
-         * Implements {@link Clients#status}.
+         * Implements {@link Clients#status(GroupConfig, Identity, Duration)}.
          *
          * @param config the description of the group
+         * @param identity the key that asks
          * @param timeout how long to wait for each replica
          * @return the status of each replica
          */
-        GroupStatus status(GroupConfig config, Duration timeout);
+        GroupStatus status(GroupConfig config, Identity identity, Duration timeout);
     }
 }

@@ -123,9 +123,16 @@ class PartySharesIT {
         Client running = group.client(key);
         FaultRecord.read(running);
         await().atMost(LoopbackGroup.WAIT)
-                .until(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
-                        .anyMatch(
-                                each -> each.report().orElseThrow().threadTime().containsKey("delta")));
+                .until(() ->
+                        Clients.status(group.config, Identities.wellKnown("acme"), LoopbackGroup.WAIT)
+                                .replicas()
+                                .stream()
+                                .anyMatch(each ->
+                                        each.report().orElseThrow().threadTime().containsKey("delta")));
+        Clients.status(group.config, key, LoopbackGroup.WAIT)
+                .replicas()
+                .forEach(each ->
+                        assertEquals(Map.of(), each.report().orElseThrow().threadTime()));
         Intruder connected = connect(key);
         decide(authority -> authority.suspend("delta"), "acme", "bolt", "cedar");
         await().atMost(LoopbackGroup.WAIT).until(() -> !connected.isServed());

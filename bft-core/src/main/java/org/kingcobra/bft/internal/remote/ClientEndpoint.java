@@ -30,7 +30,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
-import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.Split;
@@ -268,8 +267,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     /** A replica lags if it does not reach, within the grace period, what f+1 replicas had executed at first. */
-    static GroupStatus status(GroupConfig config, Duration timeout) {
-        try (ClientEndpoint endpoint = start(config, Identities.generate(), Lane.MONITOR_LANE, timeout)) {
+    static GroupStatus status(GroupConfig config, Identity identity, Duration timeout) {
+        try (ClientEndpoint endpoint = start(config, identity, Lane.MONITOR_LANE, timeout)) {
             return endpoint.pollStatus();
         }
     }

@@ -115,9 +115,9 @@ public final class NetworkLauncher implements Replicas.Networking {
     }
 
     @Override
-    public GroupStatus status(GroupConfig config, Duration timeout) {
+    public GroupStatus status(GroupConfig config, Identity identity, Duration timeout) {
         requireNetty();
-        return ClientEndpoint.status(config, timeout);
+        return ClientEndpoint.status(config, identity, timeout);
     }
 
     static void requireNetty() {

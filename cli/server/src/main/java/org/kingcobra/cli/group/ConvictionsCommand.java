@@ -65,7 +65,8 @@ public final class ConvictionsCommand extends Subcommand {
             throw new UsageException("invalid --timeout: expected 1 to 86400 seconds, got " + timeoutSeconds);
         }
         GroupConfig config = group.load();
-        try (Client client = reader.connect(config, Duration.ofSeconds(timeoutSeconds))) {
+        try (Client client =
+                ReaderOptions.connect(config, reader.identity(config), Duration.ofSeconds(timeoutSeconds))) {
             FaultRecord record = FaultRecord.read(client);
             Map<Conviction, ByteString> evidence = new LinkedHashMap<>();
             record.convictions().forEach(each -> evidence.put(each, FaultRecord.readEvidence(client, each)));

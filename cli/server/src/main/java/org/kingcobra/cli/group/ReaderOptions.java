@@ -28,10 +28,14 @@ final class ReaderOptions {
                         .map(config::identity));
     }
 
-    /** Throws a {@link ClientException} if no quorum answers in time, or the group does not serve the key. */
-    Client connect(GroupConfig config, Duration timeout) throws UsageException {
-        Identity identity = GroupFileOptions.checked(
+    /** The named key, or else the party's, or else a new one. */
+    Identity identity(GroupConfig config) throws UsageException {
+        return GroupFileOptions.checked(
                 () -> name.or(config::partyKeyName).map(config::identity).orElseGet(Identities::generate));
+    }
+
+    /** Throws a {@link ClientException} if no quorum answers in time, or the group does not serve the key. */
+    static Client connect(GroupConfig config, Identity identity, Duration timeout) {
         Client client = Clients.connect(config, identity, ClientOptions.DEFAULT.withTimeout(timeout));
         try {
             client.awaitConnected();

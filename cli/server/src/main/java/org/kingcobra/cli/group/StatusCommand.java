@@ -131,7 +131,7 @@ public final class StatusCommand extends Subcommand {
         Optional<FaultRecord> record = status.faultsStillTolerated() < 0
                         || status.split().filter(Split::isOfTheService).isPresent()
                 ? Optional.empty()
-                : readRecord(config, status, detections, notes);
+                : readRecord(config, detections, notes);
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
         detections.addTestimony(status, convicted);
         StatusAdvice advice = new StatusAdvice(status, config.historyId());
@@ -205,16 +205,17 @@ public final class StatusCommand extends Subcommand {
     }
 
     /** The record is advice here, so a failure to read it is a note. */
-    private Optional<FaultRecord> readRecord(
-            GroupConfig config, GroupStatus status, StatusDetections detections, List<String> notes)
+    private Optional<FaultRecord> readRecord(GroupConfig config, StatusDetections detections, List<String> notes)
             throws UsageException {
-        try (Client client = reader.connect(config, readTimeout())) {
+        Identity identity = reader.identity(config);
+        try (Client client = ReaderOptions.connect(config, identity, readTimeout())) {
             FaultRecord record = FaultRecord.read(client);
             detections.addReplicas(record);
             String party = config.chain().newest().parties().getOrDefault(client.id(), "");
             try {
                 if (!party.isEmpty()) {
-                    new GroupAuthority(client).usage().forEach(usage -> detections.addParty(usage, status));
+                    GroupStatus withLoad = Clients.status(config, identity, Duration.ofMillis(timeoutMillis));
+                    new GroupAuthority(client).usage().forEach(usage -> detections.addParty(usage, withLoad));
                 }
                 detections.addServices(
                         ServiceHealth.read(client, ConsoleSnapshot.namesOf(config, party), Instant.now()));

@@ -3,6 +3,7 @@ package org.kingcobra.cli.group;
 import java.time.Duration;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
@@ -33,7 +34,8 @@ public final class TrustCommand extends Subcommand {
 
     @Override
     public Integer call() throws UsageException {
-        try (Client client = reader.connect(group.load(), Duration.ofMinutes(1))) {
+        GroupConfig config = group.load();
+        try (Client client = ReaderOptions.connect(config, reader.identity(config), Duration.ofMinutes(1))) {
             String text = printsOpenApi ? OpenApi.of(Describe.ask(client)) : HttpGateway.trustFile(client);
             out().print(text + "\n");
             return ExitCode.OK;
