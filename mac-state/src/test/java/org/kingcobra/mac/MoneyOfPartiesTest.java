@@ -142,7 +142,10 @@ class MoneyOfPartiesTest {
         Client next = owned.client("renewed");
         old.call(mint);
         new GroupAuthority(old).serve(ClientPolicy.OPEN);
-        new GroupAuthority(old).transferTo(Authority.ofParties(Map.of("acme", next.id()), 1));
+        new GroupAuthority(old)
+                .transferTo(
+                        Authority.ofParties(Map.of("acme", next.id()), 1),
+                        GroupAuthority.proveKey(old.groupId(), ServiceHarness.identity("renewed")));
         assertRefused(LedgerStatus.NOT_THE_MINT, old, mint);
         new GroupAuthority(next).proposeRequest(NamedRequest.payloadOf(mint));
         assertEquals(20, owned.service(LedgerService.class).balance(CLERK.id()));

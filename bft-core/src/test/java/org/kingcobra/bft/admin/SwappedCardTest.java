@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -26,6 +27,8 @@ import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.AuthorityCommands.Command;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** The party delta tries to get acme's key, with a card in acme's name. Three of four parties govern. */
@@ -80,6 +83,10 @@ class SwappedCardTest {
         return group.client(party).execute(AuthorityCommands.TAG, command.in(0));
     }
 
+    private ByteString proof(Identity key) {
+        return GroupAuthority.proveKey(group.client("acme").groupId(), key);
+    }
+
     @Test
     void aCardOfAnotherPartyThanTheNamedOneIsNotSigned() {
         for (Executable approval : List.<Executable>of(
@@ -96,7 +103,9 @@ class SwappedCardTest {
         assertWaits(delta -> delta.renew("acme", card), "delta");
         assertWaits(delta -> delta.replaceLostKey("acme", card), "delta");
         assertWaits(delta -> delta.admit("echo", card("echo", "new key"), OptionalInt.empty()), "delta");
-        assertWaits(delta -> delta.transferTo(withNewKeysOf("acme")), "delta");
+        assertWaits(
+                delta -> delta.transferTo(withNewKeysOf("acme"), proof(ServiceHarness.identity("new key of acme"))),
+                "delta");
         List<Proposal> open = as("bolt").proposals();
 
         assertEquals(4, open.size());
@@ -106,9 +115,25 @@ class SwappedCardTest {
     }
 
     @Test
+    void eachNewKeyNeedsItsOwnProofForThisGroup() {
+        Authority next = withNewKeysOf("acme", "bolt");
+        ByteString ofAcme = proof(ServiceHarness.identity("new key of acme"));
+        Identity bolt = ServiceHarness.identity("new key of bolt");
+        for (ByteString wrong : List.of(ByteString.EMPTY, ofAcme, GroupAuthority.proveKey(Digest.ZERO, bolt))) {
+            String refusal = assertThrows(
+                            IllegalArgumentException.class, () -> as("acme").transferTo(next, ofAcme, wrong))
+                    .toString();
+            assertTrue(refusal.contains("holds the new key " + bolt.id().abbreviated()), refusal);
+        }
+        assertWaits(party -> party.transferTo(next, proof(bolt), ofAcme), "acme");
+    }
+
+    @Test
     void aPlannedRotationWaitsForTheOldKey() {
         assertWaits(party -> party.renew("acme", card), RIVALS);
-        assertWaits(party -> party.transferTo(withNewKeysOf("acme")), RIVALS);
+        assertWaits(
+                party -> party.transferTo(withNewKeysOf("acme"), proof(ServiceHarness.identity("new key of acme"))),
+                RIVALS);
 
         as("bolt").proposals().forEach(each -> assertEquals(List.of("acme"), each.missingParties(authority())));
         assertEquals("acme", authority().parties().get(key("acme")));

@@ -159,7 +159,9 @@ class RedeployTest {
             GroupAuthority authority = new GroupAuthority(group.client(ADMIN));
             assertEquals(101, authority.call(new Refund(1)));
             assertThrows(UnsupportedOperationException.class, () -> authority.remove(3, /* mayLowerF= */ true));
-            authority.transferTo(Authority.of(next.id()));
+            authority.transferTo(
+                    Authority.of(next.id()),
+                    GroupAuthority.proveKey(group.genesis().groupId(), next));
         }
         try (ReplicaGroup group = Replicas.embedded(4, options, wallet)) {
             assertThrows(RefusedException.class, () -> group.client(ADMIN).call(new Refund(1)));

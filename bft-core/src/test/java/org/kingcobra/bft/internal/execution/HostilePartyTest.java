@@ -155,8 +155,9 @@ class HostilePartyTest {
         Authority next = with("delta", group.client("renewed").id());
         List.of("delta", "acme")
                 .forEach(party -> assertThrows(
-                        MoreApprovalsNeededException.class, () -> as(party).transferTo(next)));
-        as("bolt").transferTo(next);
+                        MoreApprovalsNeededException.class,
+                        () -> as(party).transferTo(next, proof(ServiceHarness.identity("renewed")))));
+        as("bolt").transferTo(next, proof(ServiceHarness.identity("renewed")));
     }
 
     private Authority with(String party, ClientId key) {
@@ -192,6 +193,10 @@ class HostilePartyTest {
         String message =
                 String.valueOf(assertThrows(RefusedException.class, action).getMessage());
         assertTrue(message.contains(reason), message);
+    }
+
+    private ByteString proof(Identity key) {
+        return GroupAuthority.proveKey(group.client("acme").groupId(), key);
     }
 
     @Test
@@ -457,7 +462,9 @@ class HostilePartyTest {
     @Test
     void anApproverReadsWhoseKeyChanges() {
         Authority next = with("cedar", group.client("of delta").id());
-        assertThrows(MoreApprovalsNeededException.class, () -> as("delta").transferTo(next));
+        assertThrows(
+                MoreApprovalsNeededException.class,
+                () -> as("delta").transferTo(next, proof(ServiceHarness.identity("of delta"))));
         assertTrue(as("acme")
                 .proposals()
                 .get(0)
@@ -475,9 +482,9 @@ class HostilePartyTest {
         assertRefused(
                 "a party's client",
                 () -> as("delta").addStandby(1, newClient("acme").id(), "delta:2"));
+        Identity clerk = newClient("acme");
         assertRefused(
-                "belongs to another party",
-                () -> as("delta").transferTo(with("delta", newClient("acme").id())));
+                "belongs to another party", () -> as("delta").transferTo(with("delta", clerk.id()), proof(clerk)));
     }
 
     @Test

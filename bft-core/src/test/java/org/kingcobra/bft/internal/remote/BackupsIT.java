@@ -89,19 +89,19 @@ class BackupsIT {
         assertTrue(message.contains(reason), message);
     }
 
+    private ByteString proof(Identity key) {
+        return GroupAuthority.proveKey(group.config.genesis().groupId(), key);
+    }
+
     @Test
     void aRecoveredGroupKeepsTheStateThePolicyAndAnAuthorityOfSeveralKeys() throws Exception {
         group.start(0, 1, 2, 3);
         GroupAuthority authority = new GroupAuthority(group.client(ChronicleGroup.AUTHORITY));
         authority.permit(ALICE.id());
         authority.serve(ClientPolicy.LISTED);
-        Authority twoOfThree = new Authority(
-                List.of(
-                        ChronicleGroup.AUTHORITY.id(),
-                        BOB.id(),
-                        Identities.generate().id()),
-                2);
-        authority.transferTo(twoOfThree);
+        Identity third = Identities.generate();
+        Authority twoOfThree = new Authority(List.of(ChronicleGroup.AUTHORITY.id(), BOB.id(), third.id()), 2);
+        authority.transferTo(twoOfThree, proof(BOB), proof(third));
         Client alice = group.client(ALICE);
         IntStream.range(0, 40).forEach(line -> append(alice, "line " + line));
         Path file = folder.resolve("backup");
@@ -148,7 +148,7 @@ class BackupsIT {
     void aStateWithAnotherChainThanTheGroupFileIsRefused() throws Exception {
         group.start(0, 1, 2, 3);
         new GroupAuthority(group.client(ChronicleGroup.AUTHORITY))
-                .transferTo(new Authority(List.of(ALICE.id(), BOB.id()), 1));
+                .transferTo(new Authority(List.of(ALICE.id(), BOB.id()), 1), proof(ALICE), proof(BOB));
         Path file = folder.resolve("backup");
         Backups.take(group.config, BOB, file);
         group.close();
@@ -175,7 +175,7 @@ class BackupsIT {
         Path real = folder.resolve("real");
         Backups.take(group.config, ChronicleGroup.AUTHORITY, early);
         new GroupAuthority(group.client(ChronicleGroup.AUTHORITY))
-                .transferTo(new Authority(List.of(ALICE.id(), BOB.id()), 1));
+                .transferTo(new Authority(List.of(ALICE.id(), BOB.id()), 1), proof(ALICE), proof(BOB));
         long last = Backups.take(group.config, BOB, real).sequence();
         group.close();
 

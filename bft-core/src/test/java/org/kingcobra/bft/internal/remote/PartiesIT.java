@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -194,6 +195,9 @@ class PartiesIT {
         clerkOf("b").close();
         Path early = folder.resolve("early");
         Backups.take(group.config, key("a"), early);
+        ByteString[] proofs = Stream.of("b2", "c2", "d2")
+                .map(name -> GroupAuthority.proveKey(group.config.genesis().groupId(), key(name)))
+                .toArray(ByteString[]::new);
         Authority renewed = Authority.ofParties(
                 Map.of(
                         "a",
@@ -207,9 +211,9 @@ class PartiesIT {
                 3);
         List.of("a", "c", "d")
                 .forEach(name ->
-                        assertRefused("proposal 1 has", () -> party(name).transferTo(renewed)));
+                        assertRefused("proposal 1 has", () -> party(name).transferTo(renewed, proofs)));
         GroupAuthority honest = party("a");
-        party("b").transferTo(renewed);
+        party("b").transferTo(renewed, proofs);
 
         ChronicleGroup.await(() -> IntStream.range(0, 4)
                 .allMatch(id -> group.server(id).endpoint.replica.inspect(state -> !state.permits(key("b").id()))));
