@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 
 /**
@@ -14,8 +15,6 @@ import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
  * <p>Each constructor throws an {@link IllegalArgumentException} for a node or a time that is out of range.
  */
 public sealed interface Fault {
-    /** Calls the one method of {@code cases} that fits this value, and returns its result. */
-    <R> R match(Cases<R> cases);
 
     /** The time during which the fault lasts. A crash or a restart has a span of length 0. */
     TimeSpan during();
@@ -27,9 +26,9 @@ public sealed interface Fault {
         return FaultKind.of(this);
     }
 
-    /** The text form, such as {@code crash,2,1500}. */
-    default String text() {
-        return FaultText.of(this);
+    /** The nodes that the fault names. A fault of all links, or of a client, names none. */
+    default List<Integer> nodes() {
+        return List.of();
     }
 
     /**
@@ -38,7 +37,7 @@ public sealed interface Fault {
      * @param atMicros the earliest time of the crash
      * @param when the step at which it crashes, so that only some peers get that step's message
      */
-    record Crash(int replicaId, long atMicros, CrashPoint when) implements Fault {
+    record Crash(int replicaId, long atMicros, CrashPoint when) implements OfReplica {
         /** A crash at exactly this time, in microseconds of virtual time. */
         public Crash(int replicaId, long atMicros) {
             this(replicaId, atMicros, CrashPoint.AT_ONCE);
@@ -47,11 +46,6 @@ public sealed interface Fault {
         public Crash {
             checkNode(replicaId);
             checkMoment(atMicros);
-        }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.crash(this);
         }
 
         @Override
@@ -66,20 +60,17 @@ public sealed interface Fault {
 
         @Override
         public String toString() {
-            return text();
+            return when == CrashPoint.AT_ONCE
+                    ? FaultText.of(this, replicaId, atMicros)
+                    : FaultText.of(this, replicaId, atMicros, when);
         }
     }
 
     /** A crashed replica starts again, with this outcome for its disk. A running replica is not affected. */
-    record Restart(int replicaId, long atMicros, DiskOutcome found) implements Fault {
+    record Restart(int replicaId, long atMicros, DiskOutcome found) implements OfReplica {
         public Restart {
             checkNode(replicaId);
             checkMoment(atMicros);
-        }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.restart(this);
         }
 
         @Override
@@ -94,19 +85,14 @@ public sealed interface Fault {
 
         @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, replicaId, atMicros, found);
         }
     }
 
     /** A replica's process is paused. Its clock keeps running, and its messages wait. */
-    record Pause(int replicaId, TimeSpan during) implements Fault {
+    record Pause(int replicaId, TimeSpan during) implements OfReplica {
         public Pause {
             checkNode(replicaId);
-        }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.pause(this);
         }
 
         @Override
@@ -116,7 +102,7 @@ public sealed interface Fault {
 
         @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, replicaId, during);
         }
     }
 
@@ -126,7 +112,7 @@ public sealed interface Fault {
      *
      * @param ratePpm the drift in parts per million; a negative one makes the clock slow
      */
-    record Skew(int replicaId, TimeSpan during, int ratePpm, long jumpMicros) implements Fault {
+    record Skew(int replicaId, TimeSpan during, int ratePpm, long jumpMicros) implements OfReplica {
         /** The largest drift, which is half of the true speed. */
         public static final int RATE_MAX_PPM = 500_000;
 
@@ -150,18 +136,13 @@ public sealed interface Fault {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.skew(this);
-        }
-
-        @Override
         public Fault during(TimeSpan other) {
             return new Skew(replicaId, other, ratePpm, jumpMicros);
         }
 
         @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, replicaId, during, ratePpm, jumpMicros);
         }
     }
 
@@ -181,13 +162,13 @@ public sealed interface Fault {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.partition(this);
+        public Fault during(TimeSpan other) {
+            return new Partition(other, groups);
         }
 
         @Override
-        public Fault during(TimeSpan other) {
-            return new Partition(other, groups);
+        public List<Integer> nodes() {
+            return groups.stream().flatMap(List::stream).distinct().toList();
         }
 
         /** Whether the partition separates these two nodes. */
@@ -206,7 +187,7 @@ public sealed interface Fault {
 
         @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, during, FaultText.ofGroups(groups));
         }
     }
 
@@ -218,27 +199,23 @@ public sealed interface Fault {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.oneWay(this);
-        }
-
-        @Override
         public Fault during(TimeSpan other) {
             return new OneWay(other, senders, receivers);
         }
 
         @Override
+        public List<Integer> nodes() {
+            return Stream.concat(senders.stream(), receivers.stream()).toList();
+        }
+
+        @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, during, FaultText.ofNodes(senders), FaultText.ofNodes(receivers));
         }
     }
 
     /** All links delay, lose, duplicate and corrupt messages. */
     record Links(TimeSpan during, LinkPolicy policy) implements Fault {
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.links(this);
-        }
 
         @Override
         public Fault during(TimeSpan other) {
@@ -247,7 +224,14 @@ public sealed interface Fault {
 
         @Override
         public String toString() {
-            return text();
+            return FaultText.of(
+                    this,
+                    during,
+                    policy.delayLeastMicros(),
+                    policy.delayMeanMicros(),
+                    policy.lossPpm(),
+                    policy.duplicationPpm(),
+                    policy.corruptionPpm());
         }
     }
 
@@ -259,30 +243,25 @@ public sealed interface Fault {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.clog(this);
-        }
-
-        @Override
         public Fault during(TimeSpan other) {
             return new Clog(other, from, to);
         }
 
         @Override
+        public List<Integer> nodes() {
+            return List.of(from, to);
+        }
+
+        @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, during, from, to);
         }
     }
 
     /** The disk of a running replica is full, failing or slow. */
-    record DiskFault(int replicaId, TimeSpan during, DiskFaultKind what) implements Fault {
+    record DiskFault(int replicaId, TimeSpan during, DiskFaultKind what) implements OfReplica {
         public DiskFault {
             checkNode(replicaId);
-        }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.disk(this);
         }
 
         @Override
@@ -292,19 +271,14 @@ public sealed interface Fault {
 
         @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, replicaId, during, what);
         }
     }
 
     /** A replica misbehaves. It counts against f for the whole run, because its signatures stay valid. */
-    record Byzantine(int replicaId, TimeSpan during, Behavior behavior) implements Fault {
+    record Byzantine(int replicaId, TimeSpan during, Behavior behavior) implements OfReplica {
         public Byzantine {
             checkNode(replicaId);
-        }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.byzantine(this);
         }
 
         @Override
@@ -314,19 +288,14 @@ public sealed interface Fault {
 
         @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, replicaId, during, behavior);
         }
     }
 
     /** A replica runs twice with one key, and each twin reaches some of the peers (Twins, OPODIS 2021). */
-    record Twins(int replicaId, TimeSpan during) implements Fault {
+    record Twins(int replicaId, TimeSpan during) implements OfReplica {
         public Twins {
             checkNode(replicaId);
-        }
-
-        @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.twins(this);
         }
 
         @Override
@@ -336,7 +305,7 @@ public sealed interface Fault {
 
         @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, replicaId, during);
         }
     }
 
@@ -351,46 +320,24 @@ public sealed interface Fault {
         }
 
         @Override
-        public <R> R match(Cases<R> cases) {
-            return cases.client(this);
-        }
-
-        @Override
         public Fault during(TimeSpan other) {
             return new ClientFault(client, other, what);
         }
 
         @Override
         public String toString() {
-            return text();
+            return FaultText.of(this, client, during, what);
         }
     }
 
-    /** A function with one method for each kind of fault. */
-    interface Cases<R> {
-        R crash(Crash fault);
+    /** A fault of one replica. */
+    sealed interface OfReplica extends Fault {
+        int replicaId();
 
-        R restart(Restart fault);
-
-        R pause(Pause fault);
-
-        R skew(Skew fault);
-
-        R partition(Partition fault);
-
-        R oneWay(OneWay fault);
-
-        R links(Links fault);
-
-        R clog(Clog fault);
-
-        R disk(DiskFault fault);
-
-        R byzantine(Byzantine fault);
-
-        R twins(Twins fault);
-
-        R client(ClientFault fault);
+        @Override
+        default List<Integer> nodes() {
+            return List.of(replicaId());
+        }
     }
 
     private static void checkNode(int node) {

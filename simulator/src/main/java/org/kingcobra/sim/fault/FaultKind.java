@@ -1,56 +1,71 @@
 package org.kingcobra.sim.fault;
 
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
-import org.kingcobra.sim.fault.Fault.Cases;
 
 /** The kinds of faults that the simulator can inject. {@code Sim.onlyFaults} restricts a test to some of them. */
 @API(status = API.Status.STABLE)
 public enum FaultKind {
     /** A replica crashes, and may lose data that it has not synced to disk. */
-    CRASH("crash", text -> new Fault.Crash(text.node(), text.micros(), text.occasion())),
+    CRASH("crash", Fault.Crash.class, text -> new Fault.Crash(text.node(), text.micros(), text.occasion())),
     /** A crashed replica restarts, possibly with a damaged or empty disk. */
-    RESTART("restart", text -> new Fault.Restart(text.node(), text.micros(), text.constant(DiskOutcome.class))),
+    RESTART(
+            "restart",
+            Fault.Restart.class,
+            text -> new Fault.Restart(text.node(), text.micros(), text.constant(DiskOutcome.class))),
     /**
      * A replica's process freezes, as in a long garbage collection. Its clock keeps running, and its messages queue up.
      */
-    PAUSE("pause", text -> new Fault.Pause(text.node(), text.window())),
+    PAUSE("pause", Fault.Pause.class, text -> new Fault.Pause(text.node(), text.window())),
     /** Clock skew: a replica's clock jumps forward, and then runs too fast or too slowly. */
-    SKEW("skew", text -> new Fault.Skew(text.node(), text.window(), text.ppm(), text.micros())),
+    SKEW("skew", Fault.Skew.class, text -> new Fault.Skew(text.node(), text.window(), text.ppm(), text.micros())),
     /**
      * A network partition splits the nodes into sets, which may overlap. Only nodes in a common set can communicate.
      */
-    PARTITION("part", text -> new Fault.Partition(text.window(), text.groups())),
+    PARTITION("part", Fault.Partition.class, text -> new Fault.Partition(text.window(), text.groups())),
     /** An asymmetric partition drops the messages between some nodes in one direction only. */
-    ONE_WAY("oneway", text -> new Fault.OneWay(text.window(), text.nodes(), text.nodes())),
+    ONE_WAY("oneway", Fault.OneWay.class, text -> new Fault.OneWay(text.window(), text.nodes(), text.nodes())),
     /** All network links delay, lose, duplicate and corrupt messages. */
     LINKS(
             "links",
+            Fault.Links.class,
             text -> new Fault.Links(
                     text.window(), new LinkPolicy(text.micros(), text.micros(), text.ppm(), text.ppm(), text.ppm()))),
     /** The messages from one node to another are held back for a period, and then delivered in a burst. */
-    CLOG("clog", text -> new Fault.Clog(text.window(), text.node(), text.node())),
+    CLOG("clog", Fault.Clog.class, text -> new Fault.Clog(text.window(), text.node(), text.node())),
     /** The disk of a running replica suffers a {@link DiskFaultKind}. */
-    DISK("disk", text -> new Fault.DiskFault(text.node(), text.window(), text.constant(DiskFaultKind.class))),
+    DISK(
+            "disk",
+            Fault.DiskFault.class,
+            text -> new Fault.DiskFault(text.node(), text.window(), text.constant(DiskFaultKind.class))),
     /** A replica deliberately violates the protocol. */
-    BYZANTINE("byz", text -> new Fault.Byzantine(text.node(), text.window(), text.constant(Behavior.class))),
+    BYZANTINE(
+            "byz",
+            Fault.Byzantine.class,
+            text -> new Fault.Byzantine(text.node(), text.window(), text.constant(Behavior.class))),
     /**
      * Two copies of a replica run with the same key and reach different peers, so they may send conflicting messages.
      */
-    TWINS("twins", text -> new Fault.Twins(text.node(), text.window())),
+    TWINS("twins", Fault.Twins.class, text -> new Fault.Twins(text.node(), text.window())),
     /** A client makes one of the attacks in {@link ClientFaultKind}. */
-    CLIENT("client", text -> new Fault.ClientFault(text.node(), text.window(), text.constant(ClientFaultKind.class)));
+    CLIENT(
+            "client",
+            Fault.ClientFault.class,
+            text -> new Fault.ClientFault(text.node(), text.window(), text.constant(ClientFaultKind.class)));
 
     private interface Reader {
         Fault read(FaultText fields);
     }
 
     private final String code;
+    private final Class<? extends Fault> type;
 
     @SuppressWarnings("ImmutableEnumChecker") // The readers have no state.
     private final Reader read;
 
-    FaultKind(String code, Reader read) {
+    FaultKind(String code, Class<? extends Fault> type, Reader read) {
         this.code = code;
+        this.type = type;
         this.read = read;
     }
 
@@ -63,70 +78,11 @@ public enum FaultKind {
     }
 
     static FaultKind of(Fault fault) {
-        return fault.match(KINDS);
+        return Stream.of(values())
+                .filter(kind -> kind.type.isInstance(fault))
+                .findFirst()
+                .orElseThrow();
     }
-
-    private static final Cases<FaultKind> KINDS = new Cases<>() {
-        @Override
-        public FaultKind crash(Fault.Crash fault) {
-            return CRASH;
-        }
-
-        @Override
-        public FaultKind restart(Fault.Restart fault) {
-            return RESTART;
-        }
-
-        @Override
-        public FaultKind pause(Fault.Pause fault) {
-            return PAUSE;
-        }
-
-        @Override
-        public FaultKind skew(Fault.Skew fault) {
-            return SKEW;
-        }
-
-        @Override
-        public FaultKind partition(Fault.Partition fault) {
-            return PARTITION;
-        }
-
-        @Override
-        public FaultKind oneWay(Fault.OneWay fault) {
-            return ONE_WAY;
-        }
-
-        @Override
-        public FaultKind links(Fault.Links fault) {
-            return LINKS;
-        }
-
-        @Override
-        public FaultKind clog(Fault.Clog fault) {
-            return CLOG;
-        }
-
-        @Override
-        public FaultKind disk(Fault.DiskFault fault) {
-            return DISK;
-        }
-
-        @Override
-        public FaultKind byzantine(Fault.Byzantine fault) {
-            return BYZANTINE;
-        }
-
-        @Override
-        public FaultKind twins(Fault.Twins fault) {
-            return TWINS;
-        }
-
-        @Override
-        public FaultKind client(Fault.ClientFault fault) {
-            return CLIENT;
-        }
-    };
 
     /** The faults of a running replica's disk. */
     public enum DiskFaultKind {

@@ -35,8 +35,6 @@ public record FaultPlan(List<Fault> faults) {
 
     @Override
     public String toString() {
-        return faults.isEmpty()
-                ? NONE
-                : Joiner.on('+').join(faults.stream().map(Fault::text).iterator());
+        return faults.isEmpty() ? NONE : Joiner.on('+').join(faults);
     }
 }

@@ -4,10 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import org.kingcobra.sim.fault.Fault.Cases;
 
 /**
  * Reads and writes the text form of one fault, which needs no quoting in a shell. Any text gives a fault or an
@@ -126,86 +126,15 @@ final class FaultText {
         return GROUPS.splitToStream(next("groups of nodes")).map(this::toNodes).toList();
     }
 
-    static String of(Fault fault) {
-        return fault.kind().code() + "," + fault.match(WRITER);
+    static String of(Fault fault, Object... fields) {
+        return fault.kind().code() + "," + Joiner.on(',').join(fields);
     }
 
-    private static String fields(Object... fields) {
-        return Joiner.on(',').join(fields);
-    }
-
-    private static String nodes(List<Integer> nodes) {
+    static String ofNodes(List<Integer> nodes) {
         return Joiner.on('.').join(nodes);
     }
 
-    private static final Cases<String> WRITER = new Cases<>() {
-        @Override
-        public String crash(Fault.Crash fault) {
-            String moment = fields(fault.replicaId(), fault.atMicros());
-            return fault.when() == CrashPoint.AT_ONCE ? moment : fields(moment, fault.when());
-        }
-
-        @Override
-        public String restart(Fault.Restart fault) {
-            return fields(fault.replicaId(), fault.atMicros(), fault.found());
-        }
-
-        @Override
-        public String pause(Fault.Pause fault) {
-            return fields(fault.replicaId(), fault.during());
-        }
-
-        @Override
-        public String skew(Fault.Skew fault) {
-            return fields(fault.replicaId(), fault.during(), fault.ratePpm(), fault.jumpMicros());
-        }
-
-        @Override
-        public String partition(Fault.Partition fault) {
-            List<String> groups = fault.groups().stream().map(FaultText::nodes).toList();
-            return fields(fault.during(), Joiner.on('/').join(groups));
-        }
-
-        @Override
-        public String oneWay(Fault.OneWay fault) {
-            return fields(fault.during(), nodes(fault.senders()), nodes(fault.receivers()));
-        }
-
-        @Override
-        public String links(Fault.Links fault) {
-            LinkPolicy policy = fault.policy();
-            return fields(
-                    fault.during(),
-                    policy.delayLeastMicros(),
-                    policy.delayMeanMicros(),
-                    policy.lossPpm(),
-                    policy.duplicationPpm(),
-                    policy.corruptionPpm());
-        }
-
-        @Override
-        public String clog(Fault.Clog fault) {
-            return fields(fault.during(), fault.from(), fault.to());
-        }
-
-        @Override
-        public String disk(Fault.DiskFault fault) {
-            return fields(fault.replicaId(), fault.during(), fault.what());
-        }
-
-        @Override
-        public String byzantine(Fault.Byzantine fault) {
-            return fields(fault.replicaId(), fault.during(), fault.behavior());
-        }
-
-        @Override
-        public String twins(Fault.Twins fault) {
-            return fields(fault.replicaId(), fault.during());
-        }
-
-        @Override
-        public String client(Fault.ClientFault fault) {
-            return fields(fault.client(), fault.during(), fault.what());
-        }
-    };
+    static String ofGroups(List<List<Integer>> groups) {
+        return Joiner.on('/').join(Lists.transform(groups, FaultText::ofNodes));
+    }
 }

@@ -74,7 +74,7 @@ final class FaultInjector {
 
     /** The times of the faults count from now. */
     void schedule(List<Fault> faults) {
-        faults.forEach(fault -> fault.match(new Scheduling()));
+        faults.forEach(this::schedule);
         group.network().setReachability(this::reaches);
         group.afterSending(this::crashIfPlanned);
     }
@@ -210,10 +210,6 @@ final class FaultInjector {
         return crashes;
     }
 
-    private boolean isReplica(int replicaId) {
-        return replicaId < group.replicaCount();
-    }
-
     /** Whether the fault budget allows this replica to become faulty. */
     private boolean mayBecomeFaulty(int replicaId) {
         return beyondBudget
@@ -222,229 +218,199 @@ final class FaultInjector {
                         < group.identities().membership().size().f();
     }
 
-    private final class Scheduling implements Fault.Cases<Boolean> {
-        @Override
-        public Boolean crash(Fault.Crash fault) {
-            if (isReplica(fault.replicaId())) {
-                at(fault, () -> planCrash(fault));
-            }
-            return true;
+    private void schedule(Fault fault) {
+        if (fault instanceof Fault.OfReplica local && !group.isReplica(local.replicaId())) {
+            return; // The shrinker keeps the plan when it tries a smaller group.
         }
-
-        private boolean planCrash(Fault.Crash fault) {
-            if (fault.when() == CrashPoint.AT_ONCE) {
-                return FaultInjector.this.crash(fault.replicaId(), fault.when());
-            }
-            crashPoints.put(fault.replicaId(), fault.when());
-            if (fault.when() == CrashPoint.HANDS_OVER) {
-                signals.handOver(fault.replicaId(), () -> crashAt(fault.replicaId(), CrashPoint.HANDS_OVER));
-            }
-            return false; // The crash comes later.
+        if (fault instanceof Fault.Crash crash) {
+            at(crash, () -> planCrash(crash));
+        } else if (fault instanceof Fault.Partition partition) {
+            during(partition, () -> partitions.add(partition), () -> partitions.remove(partition));
+        } else if (fault instanceof Fault.OneWay oneWay) {
+            during(oneWay, () -> oneWays.add(oneWay), () -> oneWays.remove(oneWay));
+        } else if (fault instanceof Fault.Links links) {
+            during(links, () -> beginLinks(links.policy()), () -> endLinks(links.policy()));
+        } else if (fault instanceof Fault.Clog clog) {
+            during(clog, () -> beginClog(clog), () -> endClog(clog));
+        } else if (fault instanceof Fault.Restart restart) {
+            scheduleRestart(restart);
+        } else if (fault instanceof Fault.Pause pause) {
+            schedulePause(pause);
+        } else if (fault instanceof Fault.Skew skew) {
+            scheduleSkew(skew);
+        } else if (fault instanceof Fault.DiskFault disk) {
+            scheduleDisk(disk);
+        } else if (fault instanceof Fault.Byzantine misbehavior) {
+            scheduleByzantine(misbehavior);
+        } else if (fault instanceof Fault.Twins twins) {
+            scheduleTwins(twins);
+        } else if (fault instanceof Fault.ClientFault client) {
+            scheduleClient(client);
+        } else {
+            throw new IllegalArgumentException("unknown fault: " + fault);
         }
+    }
 
-        @Override
-        public Boolean restart(Fault.Restart fault) {
-            if (fault.found() == DiskOutcome.FULL) {
-                refusingWrites.add(fault.replicaId());
-            }
-            if (isReplica(fault.replicaId())) {
-                at(fault, () -> restart(fault.replicaId(), fault.found()));
-            }
-            return true;
+    private boolean planCrash(Fault.Crash fault) {
+        if (fault.when() == CrashPoint.AT_ONCE) {
+            return crash(fault.replicaId(), fault.when());
         }
-
-        /** If the budget does not allow another amnesiac replica, the disk keeps the votes. */
-        private boolean restart(int replicaId, DiskOutcome found) {
-            if (!group.replica(replicaId).isCrashed()) {
-                return false;
-            }
-            boolean allowed = !found.forgetsVotes() || mayBecomeFaulty(replicaId);
-            group.restart(replicaId, allowed ? found : DiskOutcome.SYNCED_PREFIX);
-            group.disk(replicaId).setFull(found == DiskOutcome.FULL);
-            return true;
+        crashPoints.put(fault.replicaId(), fault.when());
+        if (fault.when() == CrashPoint.HANDS_OVER) {
+            signals.handOver(fault.replicaId(), () -> crashAt(fault.replicaId(), CrashPoint.HANDS_OVER));
         }
+        return false; // The crash comes later.
+    }
 
-        @Override
-        public Boolean pause(Fault.Pause fault) {
-            if (isReplica(fault.replicaId())) {
-                SimClock clock = group.clock(fault.replicaId());
-                applyDuring(
-                        fault,
-                        new Condition("paused", fault.replicaId()),
-                        () -> pause(fault.replicaId()),
-                        clock::resume);
-            }
-            return true;
+    private void scheduleRestart(Fault.Restart fault) {
+        if (fault.found() == DiskOutcome.FULL) {
+            refusingWrites.add(fault.replicaId());
         }
+        at(fault, () -> restart(fault.replicaId(), fault.found()));
+    }
 
-        private void pause(int replicaId) {
-            if (!group.replica(replicaId).isCrashed()) {
-                group.reach(Mark.PAUSED);
-                group.clock(replicaId).pause();
-            }
+    /** If the budget does not allow another amnesiac replica, the disk keeps the votes. */
+    private boolean restart(int replicaId, DiskOutcome found) {
+        if (!group.replica(replicaId).isCrashed()) {
+            return false;
         }
+        boolean allowed = !found.forgetsVotes() || mayBecomeFaulty(replicaId);
+        group.restart(replicaId, allowed ? found : DiskOutcome.SYNCED_PREFIX);
+        group.disk(replicaId).setFull(found == DiskOutcome.FULL);
+        return true;
+    }
 
-        @Override
-        public Boolean skew(Fault.Skew fault) {
-            if (isReplica(fault.replicaId())) {
-                SimClock clock = group.clock(fault.replicaId());
-                applyDuring(fault, new Condition("skewed", fault.replicaId()), () -> skewClock(fault), clock::repair);
-            }
-            return true;
+    private void schedulePause(Fault.Pause fault) {
+        SimClock clock = group.clock(fault.replicaId());
+        applyDuring(fault, new Condition("paused", fault.replicaId()), () -> pause(fault.replicaId()), clock::resume);
+    }
+
+    private void pause(int replicaId) {
+        if (!group.replica(replicaId).isCrashed()) {
+            group.reach(Mark.PAUSED);
+            group.clock(replicaId).pause();
         }
+    }
 
-        private void skewClock(Fault.Skew fault) {
-            group.reach(Mark.SKEWED);
-            SimClock clock = group.clock(fault.replicaId());
-            boolean isWrongDate = fault.jumpMicros() >= Fault.Skew.WRONG_DATE_MICROS;
-            clock.skew(fault.ratePpm(), isWrongDate ? 0 : fault.jumpMicros());
-            if (isWrongDate) {
-                clock.setDateErrorMicros(fault.jumpMicros());
-            }
+    private void scheduleSkew(Fault.Skew fault) {
+        SimClock clock = group.clock(fault.replicaId());
+        applyDuring(fault, new Condition("skewed", fault.replicaId()), () -> skewClock(fault), clock::repair);
+    }
+
+    private void skewClock(Fault.Skew fault) {
+        group.reach(Mark.SKEWED);
+        SimClock clock = group.clock(fault.replicaId());
+        boolean isWrongDate = fault.jumpMicros() >= Fault.Skew.WRONG_DATE_MICROS;
+        clock.skew(fault.ratePpm(), isWrongDate ? 0 : fault.jumpMicros());
+        if (isWrongDate) {
+            clock.setDateErrorMicros(fault.jumpMicros());
         }
+    }
 
-        @Override
-        public Boolean partition(Fault.Partition fault) {
-            during(fault, () -> partitions.add(fault), () -> partitions.remove(fault));
-            return true;
+    private void beginLinks(LinkPolicy policy) {
+        policies.add(policy);
+        applyPolicies();
+    }
+
+    private void endLinks(LinkPolicy policy) {
+        policies.remove(policy);
+        applyPolicies();
+    }
+
+    private void beginClog(Fault.Clog fault) {
+        group.reach(Mark.MESSAGE_CLOGGED);
+        clogs.add(fault);
+        group.network().clog(fault.from(), fault.to());
+        signals.close(fault.to(), fault.from());
+    }
+
+    private void endClog(Fault.Clog fault) {
+        clogs.remove(fault);
+        if (clogs.stream().noneMatch(other -> other.from() == fault.from() && other.to() == fault.to())) {
+            unclog(fault);
         }
+    }
 
-        @Override
-        public Boolean oneWay(Fault.OneWay fault) {
-            during(fault, () -> oneWays.add(fault), () -> oneWays.remove(fault));
-            return true;
+    private void scheduleDisk(Fault.DiskFault fault) {
+        if (fault.what() == FaultKind.DiskFaultKind.FULL || fault.what() == FaultKind.DiskFaultKind.FAILING) {
+            refusingWrites.add(fault.replicaId());
         }
+        applyDuring(
+                fault,
+                new Condition("disk " + fault.what(), fault.replicaId()),
+                () -> setDisk(fault, true),
+                () -> setDisk(fault, false));
+    }
 
-        @Override
-        public Boolean links(Fault.Links fault) {
-            during(fault, () -> beginLinks(fault.policy()), () -> endLinks(fault.policy()));
-            return true;
+    private void setDisk(Fault.DiskFault fault, boolean isSo) {
+        SimDisk disk = group.disk(fault.replicaId());
+        switch (fault.what()) {
+            case FULL -> disk.setFull(isSo);
+            case FAILING -> disk.setFailing(isSo);
+            case SLOW -> disk.setSlow(isSo);
+            case STALLING -> disk.setStalling(isSo);
+            case HUNG -> disk.setHung(isSo);
+            case ROTTING -> rot(fault.replicaId());
         }
+    }
 
-        private void beginLinks(LinkPolicy policy) {
-            policies.add(policy);
-            applyPolicies();
+    /** Such a replica keeps its votes, so it does not count against f. Some correct peer must still have each page. */
+    private void rot(int replicaId) {
+        if (group.deployment().forgets() && refusingWrites.contains(replicaId)) {
+            return; // In mode ASYNC a restart keeps the votes only if the disk takes the record of a clean stop.
         }
-
-        private void endLinks(LinkPolicy policy) {
-            policies.remove(policy);
-            applyPolicies();
+        List<Page> pages = new ArrayList<>();
+        group.replica(replicaId).executor().ifPresent(executor -> executor.forEachStoredPage(pages::add));
+        if (!pages.isEmpty()
+                && (rotting.contains(replicaId)
+                        || rotting.size()
+                                < group.identities().membership().size().f())) {
+            rotting.add(replicaId);
+            group.disk(replicaId).rotPage(Lists.transform(pages, Page::digest));
         }
+    }
 
-        @Override
-        public Boolean clog(Fault.Clog fault) {
-            during(fault, () -> beginClog(fault), () -> endClog(fault));
-            return true;
+    /** The replica counts as faulty from the start of the run, so no invariant judges it. */
+    private void scheduleByzantine(Fault.Byzantine fault) {
+        if (mayBecomeFaulty(fault.replicaId())) {
+            group.setFaulty(fault.replicaId());
+            at(fault, () -> true);
+            byzantine.misbehave(
+                    fault.replicaId(),
+                    fault.behavior(),
+                    group.nowMicros() + fault.during().fromMicros(),
+                    group.nowMicros() + fault.during().untilMicros());
         }
+    }
 
-        private void beginClog(Fault.Clog fault) {
-            group.reach(Mark.MESSAGE_CLOGGED);
-            clogs.add(fault);
-            group.network().clog(fault.from(), fault.to());
-            signals.close(fault.to(), fault.from());
+    private void scheduleTwins(Fault.Twins fault) {
+        if (mayBecomeFaulty(fault.replicaId())) {
+            group.setFaulty(fault.replicaId());
+            at(fault, () -> true);
+            group.after(fault.during().fromMicros(), () -> startTwins(fault));
         }
+    }
 
-        private void endClog(Fault.Clog fault) {
-            clogs.remove(fault);
-            if (clogs.stream().noneMatch(other -> other.from() == fault.from() && other.to() == fault.to())) {
-                unclog(fault);
-            }
+    private void startTwins(Fault.Twins fault) {
+        TwinReplica twins = TwinReplica.start(group, rounds(fault.replicaId()));
+        TimeSpan during = fault.during();
+        if (during.untilMicros() < TimeSpan.EVER_MICROS) {
+            group.after(during.untilMicros() - during.fromMicros(), twins::leave);
         }
+    }
 
-        @Override
-        public Boolean disk(Fault.DiskFault fault) {
-            if (fault.what() == FaultKind.DiskFaultKind.FULL || fault.what() == FaultKind.DiskFaultKind.FAILING) {
-                refusingWrites.add(fault.replicaId());
-            }
-            if (isReplica(fault.replicaId())) {
-                applyDuring(
-                        fault,
-                        new Condition("disk " + fault.what(), fault.replicaId()),
-                        () -> setDisk(fault, true),
-                        () -> setDisk(fault, false));
-            }
-            return true;
-        }
+    private TwinScenario rounds(int replicaId) {
+        RandomStream random = group.random("twins " + replicaId);
+        return TwinScenario.random(
+                group.replicaCount(), replicaId, group.settings().leaderTimeoutMicros(), random);
+    }
 
-        private void setDisk(Fault.DiskFault fault, boolean isSo) {
-            SimDisk disk = group.disk(fault.replicaId());
-            switch (fault.what()) {
-                case FULL -> disk.setFull(isSo);
-                case FAILING -> disk.setFailing(isSo);
-                case SLOW -> disk.setSlow(isSo);
-                case STALLING -> disk.setStalling(isSo);
-                case HUNG -> disk.setHung(isSo);
-                case ROTTING -> rot(fault.replicaId());
-            }
-        }
-
-        /** Such a replica keeps its votes, so it does not count against f. Some correct peer must still have each page. */
-        private void rot(int replicaId) {
-            if (group.deployment().forgets() && refusingWrites.contains(replicaId)) {
-                return; // In mode ASYNC a restart keeps the votes only if the disk takes the record of a clean stop.
-            }
-            List<Page> pages = new ArrayList<>();
-            group.replica(replicaId).executor().ifPresent(executor -> executor.forEachStoredPage(pages::add));
-            if (!pages.isEmpty()
-                    && (rotting.contains(replicaId)
-                            || rotting.size()
-                                    < group.identities().membership().size().f())) {
-                rotting.add(replicaId);
-                group.disk(replicaId).rotPage(Lists.transform(pages, Page::digest));
-            }
-        }
-
-        /** The replica counts as faulty from the start of the run, so no invariant judges it. */
-        @Override
-        public Boolean byzantine(Fault.Byzantine fault) {
-            if (isReplica(fault.replicaId()) && mayBecomeFaulty(fault.replicaId())) {
-                group.setFaulty(fault.replicaId());
-                at(fault, () -> true);
-                byzantine.misbehave(
-                        fault.replicaId(),
-                        fault.behavior(),
-                        group.nowMicros() + fault.during().fromMicros(),
-                        group.nowMicros() + fault.during().untilMicros());
-            }
-            return true;
-        }
-
-        @Override
-        public Boolean twins(Fault.Twins fault) {
-            if (isReplica(fault.replicaId()) && mayBecomeFaulty(fault.replicaId())) {
-                group.setFaulty(fault.replicaId());
-                at(fault, () -> true);
-                group.after(fault.during().fromMicros(), () -> startTwins(fault));
-            }
-            return true;
-        }
-
-        private void startTwins(Fault.Twins fault) {
-            TwinReplica twins = TwinReplica.start(group, rounds(fault.replicaId()));
-            TimeSpan during = fault.during();
-            if (during.untilMicros() < TimeSpan.EVER_MICROS) {
-                group.after(during.untilMicros() - during.fromMicros(), twins::leave);
-            }
-        }
-
-        private TwinScenario rounds(int replicaId) {
-            RandomStream random = group.random("twins " + replicaId);
-            return TwinScenario.random(
-                    group.replicaCount(), replicaId, group.settings().leaderTimeoutMicros(), random);
-        }
-
-        @Override
-        public Boolean client(Fault.ClientFault fault) {
-            if (fault.client() < group.clients().size()
-                    && !group.clients().get(fault.client()).setsUp()) {
-                SimClient client = group.clients().get(fault.client());
-                client.turnDishonest();
-                during(
-                        fault,
-                        () -> client.misbehave(Optional.of(fault.what())),
-                        () -> client.misbehave(Optional.empty()));
-            }
-            return true;
+    private void scheduleClient(Fault.ClientFault fault) {
+        if (fault.client() < group.clients().size()
+                && !group.clients().get(fault.client()).setsUp()) {
+            SimClient client = group.clients().get(fault.client());
+            client.turnDishonest();
+            during(fault, () -> client.misbehave(Optional.of(fault.what())), () -> client.misbehave(Optional.empty()));
         }
     }
 }

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.ClientFaultKind;
-import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
@@ -13,14 +12,15 @@ import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
 
 /** Lists milder variants of a fault, the mildest first. Repeated simplification always ends. */
-public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
+public final class FaultSimplifier {
     /** A time span is not halved below this length. */
     private static final long SHORT_MICROS = 1_000;
 
     private FaultSimplifier() {}
 
     public static List<Fault> simpler(Fault fault) {
-        List<Fault> milder = new ArrayList<>(fault.match(new FaultSimplifier()));
+        List<Fault> milder = new ArrayList<>(milder(fault));
+        milder.removeIf(fault::equals);
         milder.addAll(shorter(fault));
         return milder;
     }
@@ -38,38 +38,34 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
                         fault.during(new TimeSpan(from, until - half)), fault.during(new TimeSpan(from + half, until)));
     }
 
-    @Override
-    public List<Fault> crash(Fault.Crash fault) {
-        return fault.when() == CrashPoint.AT_ONCE
-                ? List.of()
-                : List.of(new Fault.Crash(fault.replicaId(), fault.atMicros()));
-    }
-
-    @Override
-    public List<Fault> restart(Fault.Restart fault) {
-        return fault.found() == DiskOutcome.SYNCED_PREFIX
-                ? List.of()
-                : List.of(new Fault.Restart(fault.replicaId(), fault.atMicros(), DiskOutcome.SYNCED_PREFIX));
-    }
-
-    @Override
-    public List<Fault> pause(Fault.Pause fault) {
+    /** The variants that last as long. A fault that is already the mildest of its kind may be among them. */
+    private static List<Fault> milder(Fault fault) {
+        if (fault instanceof Fault.Crash crash) {
+            return List.of(new Fault.Crash(crash.replicaId(), crash.atMicros()));
+        } else if (fault instanceof Fault.Restart restart) {
+            return List.of(new Fault.Restart(restart.replicaId(), restart.atMicros(), DiskOutcome.SYNCED_PREFIX));
+        } else if (fault instanceof Fault.Skew skew && skew.ratePpm() != 0 && skew.jumpMicros() != 0) {
+            return List.of(
+                    new Fault.Skew(skew.replicaId(), skew.during(), 0, skew.jumpMicros()),
+                    new Fault.Skew(skew.replicaId(), skew.during(), skew.ratePpm(), 0));
+        } else if (fault instanceof Fault.Partition partition) {
+            return partition(partition);
+        } else if (fault instanceof Fault.OneWay oneWay) {
+            return oneWay(oneWay);
+        } else if (fault instanceof Fault.Links links) {
+            return links(links);
+        } else if (fault instanceof Fault.DiskFault disk) {
+            return List.of(new Fault.DiskFault(disk.replicaId(), disk.during(), DiskFaultKind.SLOW));
+        } else if (fault instanceof Fault.Byzantine || fault instanceof Fault.Twins) {
+            return List.of(new Fault.Byzantine(fault.nodes().get(0), fault.during(), Behavior.SILENT));
+        } else if (fault instanceof Fault.ClientFault client) {
+            return List.of(new Fault.ClientFault(client.client(), client.during(), ClientFaultKind.VANISHING));
+        }
         return List.of();
     }
 
-    @Override
-    public List<Fault> skew(Fault.Skew fault) {
-        List<Fault> milder = new ArrayList<>();
-        if (fault.ratePpm() != 0 && fault.jumpMicros() != 0) {
-            milder.add(new Fault.Skew(fault.replicaId(), fault.during(), 0, fault.jumpMicros()));
-            milder.add(new Fault.Skew(fault.replicaId(), fault.during(), fault.ratePpm(), 0));
-        }
-        return milder;
-    }
-
     /** The partitions with one node fewer. */
-    @Override
-    public List<Fault> partition(Fault.Partition fault) {
+    private static List<Fault> partition(Fault.Partition fault) {
         List<Fault> milder = new ArrayList<>();
         for (int i = 0; i < fault.groups().size(); i++) {
             for (List<Integer> fewer : withoutOne(fault.groups().get(i))) {
@@ -81,8 +77,7 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
         return milder;
     }
 
-    @Override
-    public List<Fault> oneWay(Fault.OneWay fault) {
+    private static List<Fault> oneWay(Fault.OneWay fault) {
         List<Fault> milder = new ArrayList<>();
         for (List<Integer> senders : withoutOne(fault.senders())) {
             milder.add(new Fault.OneWay(fault.during(), senders, fault.receivers()));
@@ -104,8 +99,7 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
     }
 
     /** Removes corruption, duplication, loss or delay, in this order. */
-    @Override
-    public List<Fault> links(Fault.Links fault) {
+    private static List<Fault> links(Fault.Links fault) {
         LinkPolicy policy = fault.policy();
         LinkPolicy calm = LinkPolicy.RELIABLE;
         List<LinkPolicy> milder = List.of(
@@ -134,40 +128,7 @@ public final class FaultSimplifier implements Fault.Cases<List<Fault>> {
                         policy.duplicationPpm(),
                         policy.corruptionPpm()));
         return milder.stream()
-                .filter(other -> !other.equals(policy))
                 .<Fault>map(other -> new Fault.Links(fault.during(), other))
                 .toList();
-    }
-
-    @Override
-    public List<Fault> clog(Fault.Clog fault) {
-        return List.of();
-    }
-
-    @Override
-    public List<Fault> disk(Fault.DiskFault fault) {
-        return fault.what() == DiskFaultKind.SLOW
-                ? List.of()
-                : List.of(new Fault.DiskFault(fault.replicaId(), fault.during(), DiskFaultKind.SLOW));
-    }
-
-    @Override
-    public List<Fault> byzantine(Fault.Byzantine fault) {
-        return fault.behavior() == Behavior.SILENT
-                ? List.of()
-                : List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behavior.SILENT));
-    }
-
-    /** A silent replica is milder than twins. */
-    @Override
-    public List<Fault> twins(Fault.Twins fault) {
-        return List.of(new Fault.Byzantine(fault.replicaId(), fault.during(), Behavior.SILENT));
-    }
-
-    @Override
-    public List<Fault> client(Fault.ClientFault fault) {
-        return fault.what() == ClientFaultKind.VANISHING
-                ? List.of()
-                : List.of(new Fault.ClientFault(fault.client(), fault.during(), ClientFaultKind.VANISHING));
     }
 }

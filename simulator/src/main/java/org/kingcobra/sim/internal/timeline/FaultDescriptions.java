@@ -11,7 +11,7 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 
 /** A fault as a sentence. */
-final class FaultDescriptions implements Fault.Cases<String> {
+final class FaultDescriptions {
     private final int replicas;
 
     private FaultDescriptions(int replicas) {
@@ -24,7 +24,41 @@ final class FaultDescriptions implements Fault.Cases<String> {
     }
 
     static String what(Fault fault, int replicas) {
-        return fault.match(new FaultDescriptions(replicas));
+        return new FaultDescriptions(replicas).describe(fault);
+    }
+
+    private String describe(Fault fault) {
+        if (fault instanceof Fault.Crash crash) {
+            return name(crash.replicaId()) + " crashes";
+        } else if (fault instanceof Fault.Restart restart) {
+            return name(restart.replicaId()) + " starts again, on its disk: " + NodeNames.words(restart.found());
+        } else if (fault instanceof Fault.Pause pause) {
+            return name(pause.replicaId()) + " is paused";
+        } else if (fault instanceof Fault.Skew skew) {
+            return name(skew.replicaId()) + "'s clock jumps by " + NodeNames.time(skew.jumpMicros()) + " and is off by "
+                    + skew.ratePpm() + " ppm";
+        } else if (fault instanceof Fault.Partition partition) {
+            return "only these hear each other: "
+                    + partition.groups().stream().map(this::names).collect(Collectors.joining(" | "));
+        } else if (fault instanceof Fault.OneWay oneWay) {
+            return names(oneWay.receivers()) + " cannot hear " + names(oneWay.senders());
+        } else if (fault instanceof Fault.Links links) {
+            LinkPolicy policy = links.policy();
+            return "links " + share("lose", policy.lossPpm()) + share("double", policy.duplicationPpm())
+                    + share("damage", policy.corruptionPpm()) + "take " + policy.delayLeastMicros() + " us and "
+                    + policy.delayMeanMicros() + " us more on average";
+        } else if (fault instanceof Fault.Clog clog) {
+            return "the messages from " + name(clog.from()) + " to " + name(clog.to()) + " are held back";
+        } else if (fault instanceof Fault.DiskFault disk) {
+            return name(disk.replicaId()) + "'s disk: " + NodeNames.words(disk.what());
+        } else if (fault instanceof Fault.Byzantine byzantine) {
+            return name(byzantine.replicaId()) + " is Byzantine: " + NodeNames.words(byzantine.behavior());
+        } else if (fault instanceof Fault.Twins twins) {
+            return name(twins.replicaId()) + " runs twice with one key";
+        } else if (fault instanceof Fault.ClientFault client) {
+            return "client " + client.client() + " is Byzantine: " + NodeNames.words(client.what());
+        }
+        throw new IllegalArgumentException("unknown fault: " + fault);
     }
 
     private static String when(TimeSpan window) {
@@ -43,74 +77,9 @@ final class FaultDescriptions implements Fault.Cases<String> {
         return nodes.stream().map(this::name).collect(Collectors.joining(", "));
     }
 
-    @Override
-    public String crash(Fault.Crash fault) {
-        return name(fault.replicaId()) + " crashes";
-    }
-
-    @Override
-    public String restart(Fault.Restart fault) {
-        return name(fault.replicaId()) + " starts again, on its disk: " + NodeNames.words(fault.found());
-    }
-
-    @Override
-    public String pause(Fault.Pause fault) {
-        return name(fault.replicaId()) + " is paused";
-    }
-
-    @Override
-    public String skew(Fault.Skew fault) {
-        return name(fault.replicaId()) + "'s clock jumps by " + NodeNames.time(fault.jumpMicros()) + " and is off by "
-                + fault.ratePpm() + " ppm";
-    }
-
-    @Override
-    public String partition(Fault.Partition fault) {
-        return "only these hear each other: "
-                + fault.groups().stream().map(this::names).collect(Collectors.joining(" | "));
-    }
-
-    @Override
-    public String oneWay(Fault.OneWay fault) {
-        return names(fault.receivers()) + " cannot hear " + names(fault.senders());
-    }
-
-    @Override
-    public String links(Fault.Links fault) {
-        LinkPolicy policy = fault.policy();
-        return "links " + share("lose", policy.lossPpm()) + share("double", policy.duplicationPpm())
-                + share("damage", policy.corruptionPpm()) + "take " + policy.delayLeastMicros() + " us and "
-                + policy.delayMeanMicros() + " us more on average";
-    }
-
     private static String share(String what, int ppm) {
         int hundredths = ppm / 100;
         return ppm == 0 ? "" : what + " " + hundredths / 100 + "." + hundredths % 100 / 10 + hundredths % 10 + " %, ";
-    }
-
-    @Override
-    public String clog(Fault.Clog fault) {
-        return "the messages from " + name(fault.from()) + " to " + name(fault.to()) + " are held back";
-    }
-
-    @Override
-    public String disk(Fault.DiskFault fault) {
-        return name(fault.replicaId()) + "'s disk: " + NodeNames.words(fault.what());
-    }
-
-    @Override
-    public String byzantine(Fault.Byzantine fault) {
-        return name(fault.replicaId()) + " is Byzantine: " + NodeNames.words(fault.behavior());
-    }
-
-    @Override
-    public String twins(Fault.Twins fault) {
-        return name(fault.replicaId()) + " runs twice with one key";
-    }
-
-    @Override
-    public String client(Fault.ClientFault fault) {
-        return "client " + fault.client() + " is Byzantine: " + NodeNames.words(fault.what());
     }
 
     /** The names of times and nodes in a report. */
