@@ -68,10 +68,7 @@ public final class FaultFreeRuns {
                 .withTermMicros(Math.max(2 * timeout, generated.settings().termMicros()));
         ClientLoad load = generated.load();
         Deployment deployment = generated.deployment();
-        return Scenario.builder()
-                .replicas(generated.replicas())
-                .seed(generated.seed())
-                .workload(generated.workload())
+        return generated.toBuilder()
                 .settings(settings)
                 .load(new ClientLoad(
                         load.clients(),
@@ -79,7 +76,6 @@ public final class FaultFreeRuns {
                         load.operationsPerEnvelope(),
                         timeout / ENVELOPES_PER_TIMEOUT,
                         load.instances()))
-                .healAtMicros(generated.healAtMicros())
                 .plan(new FaultPlan(faults))
                 .deployment(Deployment.PLAIN
                         .with(deployment.durability())

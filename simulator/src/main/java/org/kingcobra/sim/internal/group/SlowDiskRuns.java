@@ -45,10 +45,7 @@ public final class SlowDiskRuns {
     public static Scenario of(Scenario base, RandomStream random) {
         long endMicros = (8L + 2L * base.replicas()) * TIMEOUT_MICROS;
         ClientLoad load = base.load();
-        return Scenario.builder()
-                .replicas(base.replicas())
-                .seed(base.seed())
-                .workload(base.workload())
+        return base.toBuilder()
                 .settings(withTimers(base.settings()))
                 .load(new ClientLoad(
                         load.clients(), load.operationsPerClient(), 1, endMicros / load.operationsPerClient()))
