@@ -32,7 +32,6 @@ import org.kingcobra.sim.live.FaultyReplicas;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 
 class SimulationTest {
@@ -56,10 +55,7 @@ class SimulationTest {
     @Property(tries = 20)
     void everybodyReadsTheSameGuestbook(@ForAll("scenarios") Scenario scenario) { // FaultPlans.among(4).scenarios()
         StateMachineWorkload guestbook = new StateMachineWorkload(
-                "guestbook",
-                Size.DEFAULT,
-                Guestbook::new,
-                (client, number, random) -> ByteString.copyFromUtf8("hello"));
+                "guestbook", Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("hello"));
         SimReport report = Simulation.run(scenario.withWorkload("guestbook"), guestbook);
         assertTrue(report.isClean(), report::toString);
     }

@@ -45,6 +45,7 @@ import org.kingcobra.sim.service.SequenceStep.Lifecycle;
 import org.kingcobra.sim.service.SequenceStep.Reference;
 import org.kingcobra.sim.service.SequenceStep.Send;
 import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
 
 /**
  * One execution of a command sequence: the set-up, the steps, the remaining timers, and the final checks. It turns each step into
@@ -98,7 +99,8 @@ final class SequenceRun {
                 .toList();
         genesis = genesisOf(test.partyNames());
         parties = new Parties(genesis, Lists.transform(authority, Identity::id), clients, test.participantIds());
-        Setting setting = new Setting(genesis, clients, (signer, message, signature) -> true);
+        Setting setting =
+                new Setting(genesis, new Size(clientCount, 0, 1), clients, (signer, message, signature) -> true);
         oracle = new ServiceOracle(ServiceWorkload.testOf(classes.oracle().get()), setting, clients, parties);
         executors = new OracleAndReplica(
                 oracle, start -> ServiceWorkload.testOf(classes.replica().apply(start)), test.isUpgraded());

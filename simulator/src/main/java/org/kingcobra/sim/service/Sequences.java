@@ -141,10 +141,9 @@ public final class Sequences {
     /** Repeats the requests of a failing schedule as a sequence, if need be with restarts. It is empty if the failure needs more. */
     public Optional<Failure> reproduce(Scenario scenario) {
         List<SequenceStep> steps = new ArrayList<>();
-        Optional<String> symptom =
-                Simulation.run(scenario, new ServiceWorkload(test, Size.DEFAULT, steps::add)).violations().stream()
-                        .findFirst()
-                        .map(SequenceShrinker::symptomOf);
+        Optional<String> symptom = Simulation.run(scenario, new ServiceWorkload(test, steps::add)).violations().stream()
+                .findFirst()
+                .map(SequenceShrinker::symptomOf);
         for (boolean restarts : List.of(false, true)) {
             SequenceRun run = begin(scenario.load().clients(), /* hasReplica= */ true);
             for (SequenceStep step : steps) {

@@ -27,7 +27,6 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.SimulatedParticipants;
 import org.kingcobra.sim.internal.check.ServiceExceptionCheck;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /**
@@ -370,7 +369,7 @@ public final class ServiceSim<S> {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public Workload workload() {
-        return new ServiceWorkload(this, Size.DEFAULT, step -> {});
+        return new ServiceWorkload(this, step -> {});
     }
 
     Mount mount() {

@@ -43,13 +43,12 @@ import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /**
- * The clients of a {@link ServiceSim}.
+ * The clients of a {@link ServiceSim}. Those that generate requests come first. The operator follows them, then the keys
+ * of simulated participants, and then those of the authority.
  *
- * @param generated the clients that generate requests; the operator follows them, then the keys of simulated participants, and
- *     then those of the authority
  * @param steps gets all that the oracle executes after the set-up, as the steps of a sequence
  */
-record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep> steps) implements Workload {
+record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) implements Workload {
     static final Identity OPERATOR = Identities.wellKnown("operator");
 
     /** A run takes some seconds of virtual time. Clocks run faster in some, so that timers of minutes or days fire too. */
@@ -107,10 +106,8 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
     }
 
     @Override
-    public Size size() {
-        int senders = 1
-                + test.participantKeys().size()
-                + Math.max(1, test.partyNames().size());
+    public Size sizeFor(Size generated) {
+        int senders = scriptedClients();
         checkArgument(
                 generated.clients() + senders <= Size.CLIENTS_MAX,
                 "expected at most %s clients beside the operator, the parties and the simulated participants, got %s",
@@ -130,17 +127,22 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
     }
 
     @Override
-    public Optional<Identity> identity(int client) {
-        if (client >= firstAuthorityKey()) {
-            return Optional.of(authorityKey(client - firstAuthorityKey()));
-        } else if (client > generated.clients()) {
-            return Optional.of(test.participantKeys().get(client - generated.clients() - 1));
+    public Optional<Identity> identity(int client, Size size) {
+        int operator = size.clients() - scriptedClients();
+        if (client >= firstAuthorityKey(operator)) {
+            return Optional.of(authorityKey(client - firstAuthorityKey(operator)));
+        } else if (client > operator) {
+            return Optional.of(test.participantKeys().get(client - operator - 1));
         }
-        return Optional.of(client == generated.clients() ? OPERATOR : client(client));
+        return Optional.of(client == operator ? OPERATOR : client(client));
     }
 
-    private int firstAuthorityKey() {
-        return generated.clients() + 1 + test.participantKeys().size();
+    private int scriptedClients() {
+        return 1 + test.participantKeys().size() + Math.max(1, test.partyNames().size());
+    }
+
+    private int firstAuthorityKey(int generatingClients) {
+        return generatingClients + 1 + test.participantKeys().size();
     }
 
     @Override
@@ -172,16 +174,12 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
     }
 
     @Override
-    public Workload sized(Size size) {
-        return new ServiceWorkload(test, size, steps);
-    }
-
-    @Override
     public Session begin(Setting setting) {
         return new Run(setting);
     }
 
     private final class Run implements Session {
+        private final Size generated;
         private final long seed;
         private final long clockSpeed;
         private final Parties parties;
@@ -196,12 +194,17 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
         private final GeneratorContext context;
 
         Run(Setting setting) {
+            Size size = setting.size();
+            generated = new Size(size.clients() - scriptedClients(), size.operations(), size.together());
             List<ClientId> all = setting.clients();
             List<ClientId> clients = all.subList(0, generated.clients());
             seed = setting.genesis().groupId().bytes().asReadOnlyByteBuffer().getLong();
             clockSpeed = RandomStream.named(seed, "clock speed").pick(CLOCK_SPEEDS);
             parties = new Parties(
-                    setting.genesis(), all.subList(firstAuthorityKey(), all.size()), clients, test.participantIds());
+                    setting.genesis(),
+                    all.subList(firstAuthorityKey(generated.clients()), all.size()),
+                    clients,
+                    test.participantIds());
             oracle = new ServiceOracle(test, setting, clients, parties);
             oracle.recordTo(steps);
             context = new GeneratorContext(test, oracle.view(), parties.names(), seed);
@@ -236,8 +239,8 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
 
         @Override
         public Actor actor(int client, RandomStream random) {
-            if (client >= firstAuthorityKey()) {
-                return parties.key(client - firstAuthorityKey());
+            if (client >= firstAuthorityKey(generated.clients())) {
+                return parties.key(client - firstAuthorityKey(generated.clients()));
             } else if (client >= generated.clients()) {
                 return client == generated.clients() ? operator : participants.get(client - generated.clients() - 1);
             }
@@ -329,7 +332,7 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
         public long thinkMicros(long defaultMicros) {
             int sent = Math.max(1, draw.number() - generatedAtLastPause);
             generatedAtLastPause = draw.number();
-            return 2 * defaultMicros * sent / (generated.together() + 1);
+            return 2 * defaultMicros * sent / (run.generated.together() + 1);
         }
 
         @Override
@@ -340,7 +343,7 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
         @Override
         public List<RequestedOperation> next() {
             List<RequestedOperation> envelope = new ArrayList<>(isDone() ? List.of() : run.act(draw));
-            int count = 1 + draw.below(generated.together());
+            int count = 1 + draw.below(run.generated.together());
             while (envelope.size() < count && !isDone() && !isQueryNext()) {
                 envelope.add(take());
             }
@@ -358,7 +361,7 @@ record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep
 
         @Override
         public boolean isDone() {
-            return draw.number() >= generated.operations();
+            return draw.number() >= run.generated.operations();
         }
     }
 }

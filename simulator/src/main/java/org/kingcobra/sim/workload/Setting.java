@@ -11,7 +11,8 @@ import org.kingcobra.bft.model.Identity;
 /**
  * The facts about a run that a workload needs.
  *
- * @param clients the clients by number, as many as the workload's size says
+ * @param size the result of {@link Workload#sizeFor}
+ * @param clients the clients by number, as many as the size says
  * @param signers the same clients with their keys, if the workload {@link Workload#signsDocuments signs documents};
  *     otherwise empty
  * @param signatures verifies the signatures of envelopes in this run
@@ -20,6 +21,7 @@ import org.kingcobra.bft.model.Identity;
  */
 public record Setting(
         Genesis genesis,
+        Size size,
         List<ClientId> clients,
         List<Identity> signers,
         SignatureCheck signatures,
@@ -31,7 +33,7 @@ public record Setting(
     }
 
     /** A setting without clocks and signers. */
-    public Setting(Genesis genesis, List<ClientId> clients, SignatureCheck signatures) {
-        this(genesis, clients, List.of(), signatures, () -> 0, 0);
+    public Setting(Genesis genesis, Size size, List<ClientId> clients, SignatureCheck signatures) {
+        this(genesis, size, clients, List.of(), signatures, () -> 0, 0);
     }
 }

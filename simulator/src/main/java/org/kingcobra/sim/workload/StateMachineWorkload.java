@@ -37,11 +37,7 @@ import org.kingcobra.sim.workload.Actor.Script;
  * @param alone creates the reference instance, with its invariant
  */
 public record StateMachineWorkload(
-        String name,
-        Size size,
-        Supplier<? extends StateMachine> machine,
-        PayloadGenerator generator,
-        Supplier<Watched> alone)
+        String name, Supplier<? extends StateMachine> machine, PayloadGenerator generator, Supplier<Watched> alone)
         implements Workload {
     /**
      * A machine and an invariant of the test's own.
@@ -51,14 +47,8 @@ public record StateMachineWorkload(
     public record Watched(StateMachine machine, BiConsumer<Ordered, Reply> invariant) {}
 
     /** A workload in which clients send the payloads of {@code generator}. Another instance of the machine is its model. */
-    public StateMachineWorkload(
-            String name, Size size, Supplier<? extends StateMachine> machine, PayloadGenerator generator) {
-        this(name, size, machine, generator, () -> new Watched(machine.get(), (command, reply) -> {}));
-    }
-
-    @Override
-    public Workload sized(Size other) {
-        return new StateMachineWorkload(name, other, machine, generator, alone);
+    public StateMachineWorkload(String name, Supplier<? extends StateMachine> machine, PayloadGenerator generator) {
+        this(name, machine, generator, () -> new Watched(machine.get(), (command, reply) -> {}));
     }
 
     @Override
@@ -73,7 +63,7 @@ public record StateMachineWorkload(
             @Override
             public Actor actor(int client, RandomStream random) {
                 return new Script(
-                        size,
+                        setting.size(),
                         random,
                         number -> new RequestedOperation(
                                 Mount.STATE_MACHINE_TAG, generator.payload(client, number, random)));

@@ -15,9 +15,6 @@ public interface Workload {
     /** The name, of lower-case letters, digits and hyphens. */
     String name();
 
-    /** The number of clients and of their operations. */
-    Size size();
-
     /**
      * The weight with which the workload is randomly selected among the others. An expensive one should have a low
      * weight.
@@ -46,8 +43,8 @@ public interface Workload {
         return false;
     }
 
-    /** The key of a client, if that is the same in every run. */
-    default Optional<Identity> identity(int client) {
+    /** The key of a client, if that is the same in every run of this {@linkplain #sizeFor size}. */
+    default Optional<Identity> identity(int client, Size size) {
         return Optional.empty();
     }
 
@@ -74,8 +71,10 @@ public interface Workload {
         return Optional.empty();
     }
 
-    /** The same workload in another size. A workload that needs certain clients may add them. */
-    Workload sized(Size size);
+    /** The size of a run under a scenario's load. A workload that needs certain clients may add them. */
+    default Size sizeFor(Size load) {
+        return load;
+    }
 
     /** Creates the state of one run. */
     Session begin(Setting setting);

@@ -29,7 +29,6 @@ import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.testing.ShareOfTries;
@@ -79,18 +78,8 @@ class SimRunsTest extends ReportFixture {
         }
 
         @Override
-        public Size size() {
-            return plain.size();
-        }
-
-        @Override
         public boolean needsTime() {
             return true;
-        }
-
-        @Override
-        public Workload sized(Size size) {
-            return new Timed(plain.sized(size));
         }
 
         @Override

@@ -13,7 +13,6 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.workload.ledger.ReferenceLedger;
 
@@ -21,24 +20,9 @@ import org.kingcobra.workload.ledger.ReferenceLedger;
 public final class MoneyWorkload implements Workload {
     private static final long SUPPLY_CAP = 1_000_000_000_000L;
 
-    private final Size size;
-
-    public MoneyWorkload() {
-        this(Size.DEFAULT);
-    }
-
-    private MoneyWorkload(Size size) {
-        this.size = size;
-    }
-
     @Override
     public String name() {
         return "money";
-    }
-
-    @Override
-    public Size size() {
-        return size;
     }
 
     @Override
@@ -53,25 +37,20 @@ public final class MoneyWorkload implements Workload {
     }
 
     @Override
-    public Workload sized(Size other) {
-        return new MoneyWorkload(other);
-    }
-
-    @Override
     public Session begin(Setting setting) {
         List<ClientId> clients = setting.clients();
         ClientId mint = clients.isEmpty() ? setting.genesis().replicas().get(0) : clients.get(0);
         return new Trade(mint, setting);
     }
 
-    private final class Trade implements Session {
+    private static final class Trade implements Session {
         private final LedgerConfiguration configuration;
-        private final List<ClientId> clients;
+        private final Setting setting;
         private final ReferenceLedger model;
 
         Trade(ClientId mint, Setting setting) {
             this.configuration = LedgerConfiguration.defaults(mint, SUPPLY_CAP);
-            this.clients = setting.clients();
+            this.setting = setting;
             this.model = new ReferenceLedger(configuration, setting.signers());
         }
 
@@ -82,7 +61,7 @@ public final class MoneyWorkload implements Workload {
 
         @Override
         public Actor actor(int client, RandomStream random) {
-            return new Trader(client, clients, size, random);
+            return new Trader(client, setting.clients(), setting.size(), random);
         }
 
         @Override

@@ -32,36 +32,16 @@ public final class SensorWorkload implements Workload {
     /** The first hundred rounds take readings at once. They fall due within a long run. */
     static final CloseRule ROUNDS = new CloseRule(Duration.ofMillis(50), Duration.ofSeconds(7));
 
-    private final Size size;
-
-    public SensorWorkload() {
-        this(Size.DEFAULT);
-    }
-
-    private SensorWorkload(Size size) {
-        this.size = size;
-    }
-
     @Override
     public String name() {
         return "sensors";
     }
 
     @Override
-    public Size size() {
-        return size;
-    }
-
-    @Override
-    public Workload sized(Size other) {
-        return new SensorWorkload(other);
-    }
-
-    @Override
     public Session begin(Setting setting) {
         List<ClientId> sensors =
                 setting.clients().isEmpty() ? setting.genesis().replicas().subList(0, 1) : setting.clients();
-        return new Measuring(sensors, FusionConfig.first(CHANNEL, sensors.get(0), rules(sensors)));
+        return new Measuring(setting.size(), sensors, FusionConfig.first(CHANNEL, sensors.get(0), rules(sensors)));
     }
 
     /** Uses the largest tau that this number of sensors allows. */
@@ -79,12 +59,14 @@ public final class SensorWorkload implements Workload {
                 1);
     }
 
-    private final class Measuring implements Session {
+    private static final class Measuring implements Session {
+        private final Size size;
         private final List<ClientId> sensors;
         private final FusionConfig config;
         private final int honest;
 
-        Measuring(List<ClientId> sensors, FusionConfig config) {
+        Measuring(Size size, List<ClientId> sensors, FusionConfig config) {
+            this.size = size;
             this.sensors = sensors;
             this.config = config;
             this.honest = sensors.size() - config.rules().tau();

@@ -112,7 +112,7 @@ class JointTradeSimulationTest {
     }
 
     private static Sim trade(Sim sim) {
-        return sim.workload(new Trading(Size.DEFAULT)).clients(3, 40);
+        return sim.workload(new Trading()).clients(3, 40);
     }
 
     @AfterAll
@@ -123,7 +123,7 @@ class JointTradeSimulationTest {
                 SEEN::toString);
     }
 
-    private record Trading(Size size) implements Workload {
+    private static final class Trading implements Workload {
         @Override
         public String name() {
             return "trading";
@@ -135,13 +135,8 @@ class JointTradeSimulationTest {
         }
 
         @Override
-        public Workload sized(Size other) {
-            return new Trading(other);
-        }
-
-        @Override
         public Session begin(Setting setting) {
-            return new Bazaar(setting, size);
+            return new Bazaar(setting, setting.size());
         }
     }
 

@@ -72,8 +72,11 @@ class SensorWorkloadTest {
 
     private void measure() {
         Session session = new SensorWorkload()
-                .sized(new Size(SENSORS.size(), 60, 4))
-                .begin(new Setting(ServiceHarness.genesis(), IDS, (key, digest, signature) -> true));
+                .begin(new Setting(
+                        ServiceHarness.genesis(),
+                        new Size(SENSORS.size(), 60, 4),
+                        IDS,
+                        (key, digest, signature) -> true));
         List<Actor> actors = new ArrayList<>();
         for (int sensor = 0; sensor < SENSORS.size(); sensor++) {
             actors.add(session.actor(sensor, RandomStream.named(7, "sensor " + sensor)));

@@ -37,6 +37,7 @@ import org.kingcobra.sim.internal.kernel.Keys.RealKeys;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /** The keys of a simulated group's replicas, clients and authority, with its genesis, membership and limits. */
@@ -68,10 +69,10 @@ final class GroupIdentities {
         for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
             replicas.add(keys.identity("replica " + replicaId));
         }
-        for (int number = 0; number < shape.workload().size().clients(); number++) {
+        for (int number = 0; number < shape.size().clients(); number++) {
             String name = "client " + (shape.replicas() + number);
             clients.add(shape.workload()
-                    .identity(number)
+                    .identity(number, shape.size())
                     .map(keys::known)
                     .orElseGet(() -> client(name, shape.workload(), random)));
         }
@@ -222,9 +223,9 @@ final class GroupIdentities {
     }
 
     /** The facts about the run that a workload gets. */
-    Setting setting(LongSupplier passedMicros, long clockMicros) {
+    Setting setting(Size size, LongSupplier passedMicros, long clockMicros) {
         List<ClientId> ids = clients.stream().map(Identity::id).toList();
-        return new Setting(genesis, ids, signers, keys, passedMicros, clockMicros);
+        return new Setting(genesis, size, ids, signers, keys, passedMicros, clockMicros);
     }
 
     /** Checks envelopes. The result is the same for all replicas, so they share it. */

@@ -88,6 +88,7 @@ public final class ScriptedGroup {
                 new SimGroup.Shape(
                         ids,
                         new InstalledRelease(List.of()),
+                        new Size(0, 0, 1),
                         ClientPace.of(0, settings),
                         settings,
                         Deployment.PLAIN.withSpareReplicas(ids)),
@@ -225,16 +226,6 @@ public final class ScriptedGroup {
         @Override
         public String name() {
             return "script";
-        }
-
-        @Override
-        public Size size() {
-            return new Size(0, 0, 1);
-        }
-
-        @Override
-        public Workload sized(Size size) {
-            return this;
         }
 
         @Override

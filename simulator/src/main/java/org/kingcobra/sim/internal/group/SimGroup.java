@@ -41,6 +41,7 @@ import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport.Marks;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /** A group of replicas and clients in virtual time. A run depends only on the seed and on the injected faults. */
@@ -50,9 +51,15 @@ final class SimGroup {
 
     private final Multiset<Integer> reboots = TreeMultiset.create();
     /** The size, workload and settings of a group. */
-    record Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings, Deployment deployment) {
+    record Shape(
+            int replicas,
+            Workload workload,
+            Size size,
+            ClientPace pace,
+            OrderSettings settings,
+            Deployment deployment) {
         Shape(int replicas, Workload workload, ClientPace pace, OrderSettings settings) {
-            this(replicas, workload, pace, settings, Deployment.PLAIN);
+            this(replicas, workload, workload.sizeFor(Size.DEFAULT), pace, settings, Deployment.PLAIN);
         }
     }
 
@@ -105,11 +112,12 @@ final class SimGroup {
         network.setDepartures(from -> isReplica(from) ? replicas.get(from).spentMicros() : 0);
         boots = shape.deployment().pollsBoots() ? Optional.of(new GroupBoots(this)) : Optional.empty();
         session = shape.workload()
-                .begin(identities.setting(queue::nowMicros, shape.deployment().clockMicros()));
+                .begin(identities.setting(
+                        shape.size(), queue::nowMicros, shape.deployment().clockMicros()));
         for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
             addReplica(replicaId);
         }
-        for (int number = 0; number < shape.workload().size().clients(); number++) {
+        for (int number = 0; number < shape.size().clients(); number++) {
             clients.add(this, shape.pace());
         }
     }

@@ -47,7 +47,8 @@ public final class SimRun {
 
     public SimRun(Scenario scenario, Workload workload) {
         ClientLoad load = scenario.load();
-        Size size = new Size(load.clients(), load.operationsPerClient(), load.operationsPerEnvelope());
+        Size size =
+                workload.sizeFor(new Size(load.clients(), load.operationsPerClient(), load.operationsPerEnvelope()));
         ClientPace pace = ClientPace.of(load.thinkMicros(), scenario.settings()).withInstances(load.instances());
         if (hasShortTimeouts(scenario.seed())) {
             pace = pace.withShortTimeout();
@@ -56,7 +57,7 @@ public final class SimRun {
         this.group = new SimGroup(
                 scenario.seed(),
                 new SimGroup.Shape(
-                        scenario.replicas(), workload.sized(size), pace, scenario.settings(), scenario.deployment()));
+                        scenario.replicas(), workload, size, pace, scenario.settings(), scenario.deployment()));
         group.slowDownInstalls();
         FaultFreePeriod calm = FaultFreeRuns.period(scenario, workload, group.connections()::transitMicrosMax);
         this.checks = new RunChecks(group, calm);

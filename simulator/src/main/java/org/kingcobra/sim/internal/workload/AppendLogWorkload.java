@@ -14,7 +14,6 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Actor.Script;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.sim.workload.Workload;
 
 /**
  * An append-only list, written as a plain state machine. Each reply has the line's position and a digest of all lines
@@ -24,16 +23,7 @@ public final class AppendLogWorkload extends SingleServiceWorkload {
     private static final int LINE_BYTES_MAX = 200;
 
     public AppendLogWorkload() {
-        this(Size.DEFAULT);
-    }
-
-    private AppendLogWorkload(Size size) {
-        super("append-log", 4, size);
-    }
-
-    @Override
-    public Workload sized(Size other) {
-        return new AppendLogWorkload(other);
+        super("append-log", 4);
     }
 
     @Override
@@ -42,9 +32,9 @@ public final class AppendLogWorkload extends SingleServiceWorkload {
     }
 
     @Override
-    Actor actor(int client, RandomStream random) {
+    Actor actor(int client, Size size, RandomStream random) {
         return new Script(
-                size(),
+                size,
                 random,
                 number -> TextOperations.operation(client + "." + number + "x".repeat(random.below(LINE_BYTES_MAX))));
     }

@@ -9,7 +9,6 @@ import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.sim.workload.Workload;
 
 /**
  * A few commands of 256 KiB from each client, which fill a thin link. Each is answered with its size. It is never
@@ -20,11 +19,7 @@ public final class BulkWorkload extends SingleServiceWorkload {
     private static final int OPERATIONS_MAX = 4;
 
     public BulkWorkload() {
-        this(Size.DEFAULT);
-    }
-
-    private BulkWorkload(Size size) {
-        super("bulk", 0, size);
+        super("bulk", 0);
     }
 
     @Override
@@ -33,19 +28,14 @@ public final class BulkWorkload extends SingleServiceWorkload {
     }
 
     @Override
-    public Workload sized(Size other) {
-        return new BulkWorkload(other);
-    }
-
-    @Override
     Mount mount() {
         return new Mount(TextOperations.TAG, "bulk", state -> (command, context) -> reply(command));
     }
 
     @Override
-    Actor actor(int client, RandomStream random) {
+    Actor actor(int client, Size size, RandomStream random) {
         RequestedOperation operation = TextOperations.operation("x".repeat(COMMAND_BYTES));
-        Size few = new Size(size().clients(), Math.min(size().operations(), OPERATIONS_MAX), 1);
+        Size few = new Size(size.clients(), Math.min(size.operations(), OPERATIONS_MAX), 1);
         return new Actor.Script(few, random, number -> operation);
     }
 

@@ -16,7 +16,6 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Actor.Script;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.sim.workload.Workload;
 
 /** One counter that all clients add to. A duplicated, lost or reordered operation shows in the next reply. */
 public final class CounterWorkload extends SingleServiceWorkload {
@@ -24,11 +23,7 @@ public final class CounterWorkload extends SingleServiceWorkload {
     private static final int ONE_IN_REFUSED = 8;
 
     public CounterWorkload() {
-        this(Size.DEFAULT);
-    }
-
-    private CounterWorkload(Size size) {
-        super("counter", 4, size);
+        super("counter", 4);
     }
 
     /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */
@@ -38,18 +33,13 @@ public final class CounterWorkload extends SingleServiceWorkload {
     }
 
     @Override
-    public Workload sized(Size other) {
-        return new CounterWorkload(other);
-    }
-
-    @Override
     Mount mount() {
         return new Mount(TextOperations.TAG, "counter", CounterWorkload::service);
     }
 
     @Override
-    Actor actor(int client, RandomStream random) {
-        return new Script(size(), random, number -> TextOperations.operation(words(random)));
+    Actor actor(int client, Size size, RandomStream random) {
+        return new Script(size, random, number -> TextOperations.operation(words(random)));
     }
 
     @Override

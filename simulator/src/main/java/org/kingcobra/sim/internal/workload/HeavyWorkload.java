@@ -15,7 +15,6 @@ import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.sim.workload.Workload;
 
 /**
  * Honest clients with expensive or large envelopes, beside one with cheap ones. A command names the steps that it costs, and is
@@ -35,11 +34,7 @@ public final class HeavyWorkload extends SingleServiceWorkload {
     private static final int HEADER_BYTES = 12;
 
     public HeavyWorkload() {
-        this(Size.DEFAULT);
-    }
-
-    private HeavyWorkload(Size size) {
-        super("heavy", 2, size);
+        super("heavy", 2);
     }
 
     @Override
@@ -48,18 +43,13 @@ public final class HeavyWorkload extends SingleServiceWorkload {
     }
 
     @Override
-    public Workload sized(Size other) {
-        return new HeavyWorkload(other);
-    }
-
-    @Override
     Mount mount() {
         return new Mount(TextOperations.TAG, "heavy", HeavyWorkload::service);
     }
 
     @Override
-    Actor actor(int client, RandomStream random) {
-        return client == 0 && size().clients() > 1 ? script(size(), random, 0, 0) : heavyActor(random);
+    Actor actor(int client, Size size, RandomStream random) {
+        return client == 0 && size.clients() > 1 ? script(size, random, 0, 0) : heavyActor(size, random);
     }
 
     @Override
@@ -82,14 +72,14 @@ public final class HeavyWorkload extends SingleServiceWorkload {
     }
 
     /** An expensive client may put all its operations into one envelope, which then takes many batches. */
-    private Actor heavyActor(RandomStream random) {
+    private static Actor heavyActor(Size size, RandomStream random) {
         if (random.below(4) == 0) {
-            int operations = Math.min(size().operations(), LARGE_OPERATIONS);
-            Size few = new Size(size().clients(), operations, LARGE_OPERATIONS_TOGETHER);
+            int operations = Math.min(size.operations(), LARGE_OPERATIONS);
+            Size few = new Size(size.clients(), operations, LARGE_OPERATIONS_TOGETHER);
             return script(few, random, 0, random.pick(PADDING_BYTES));
         }
-        int together = random.below(3) == 0 ? size().together() : Math.max(1, size().operations());
-        return script(new Size(size().clients(), size().operations(), together), random, random.pick(STEPS), 0);
+        int together = random.below(3) == 0 ? size.together() : Math.max(1, size.operations());
+        return script(new Size(size.clients(), size.operations(), together), random, random.pick(STEPS), 0);
     }
 
     private static Actor script(Size size, RandomStream random, long steps, int paddingBytes) {

@@ -23,7 +23,6 @@ import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.sim.workload.Workload;
 
 /**
  * A typed map with an index, against a {@link TreeMap}. Each command writes many entries, so every run flushes, merges, splits and
@@ -38,11 +37,7 @@ public final class MapWorkload extends SingleServiceWorkload {
     private static final int KEYS = 200;
 
     public MapWorkload() {
-        this(Size.DEFAULT);
-    }
-
-    private MapWorkload(Size size) {
-        super("maps", 2, size);
+        super("maps", 2);
     }
 
     private record Step(String verb, int first, int count, int length) {
@@ -67,11 +62,6 @@ public final class MapWorkload extends SingleServiceWorkload {
         Reply answer(List<?> met, int size) {
             return verb.equals("undo") ? UNDONE : Reply.done(size + " " + met.hashCode());
         }
-    }
-
-    @Override
-    public Workload sized(Size other) {
-        return new MapWorkload(other);
     }
 
     @Override
@@ -149,13 +139,13 @@ public final class MapWorkload extends SingleServiceWorkload {
     }
 
     @Override
-    Actor actor(int client, RandomStream random) {
+    Actor actor(int client, Size size, RandomStream random) {
         return new Actor() {
-            private int left = size().operations();
+            private int left = size.operations();
 
             @Override
             public List<RequestedOperation> next() {
-                int count = left == 0 ? 0 : 1 + random.below(Math.min(size().together(), left));
+                int count = left == 0 ? 0 : 1 + random.below(Math.min(size.together(), left));
                 left -= count;
                 return Stream.generate(() -> random.pick(VERBS) + " " + random.below(KEYS) + " " + random.below(32)
                                 + " " + random.below(200))

@@ -24,17 +24,12 @@ import org.kingcobra.sim.internal.workload.RegisterLinearizabilityCheck.Register
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.sim.workload.Workload;
 
 /** A few registers with ordered reads, fast reads, writes and compare-and-set. Their history must be linearizable. */
 public final class RegisterWorkload extends SingleServiceWorkload {
 
     public RegisterWorkload() {
-        this(Size.DEFAULT);
-    }
-
-    private RegisterWorkload(Size size) {
-        super("register", 4, size);
+        super("register", 4);
     }
 
     /** The service throws at a Byzantine client's junk, so that runs cover a failed command. */
@@ -44,18 +39,13 @@ public final class RegisterWorkload extends SingleServiceWorkload {
     }
 
     @Override
-    public Workload sized(Size other) {
-        return new RegisterWorkload(other);
-    }
-
-    @Override
     Mount mount() {
         return new Mount(TextOperations.TAG, "register", RegisterService::new);
     }
 
     @Override
-    Actor actor(int client, RandomStream random) {
-        return new RegisterActor(size(), random);
+    Actor actor(int client, Size size, RandomStream random) {
+        return new RegisterActor(size, random);
     }
 
     @Override

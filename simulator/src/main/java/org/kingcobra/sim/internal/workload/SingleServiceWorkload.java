@@ -16,17 +16,15 @@ import org.kingcobra.sim.workload.Workload;
 abstract class SingleServiceWorkload implements Workload {
     private final String name;
     private final int weight;
-    private final Size size;
 
-    SingleServiceWorkload(String name, int weight, Size size) {
+    SingleServiceWorkload(String name, int weight) {
         this.name = name;
         this.weight = weight;
-        this.size = size;
     }
 
     abstract Mount mount();
 
-    abstract Actor actor(int client, RandomStream random);
+    abstract Actor actor(int client, Size size, RandomStream random);
 
     /** A new model, in the first state of the service. */
     abstract Model model();
@@ -38,11 +36,6 @@ abstract class SingleServiceWorkload implements Workload {
     @Override
     public final String name() {
         return name;
-    }
-
-    @Override
-    public final Size size() {
-        return size;
     }
 
     @Override
@@ -61,7 +54,7 @@ abstract class SingleServiceWorkload implements Workload {
 
             @Override
             public Actor actor(int client, RandomStream random) {
-                return workload.actor(client, random);
+                return workload.actor(client, setting.size(), random);
             }
 
             @Override

@@ -40,24 +40,9 @@ public final class UpgradeWorkload implements Workload {
     private static final int AMOUNT_MAX = 9;
     private static final Reply UNKNOWN = Reply.malformed("expected a known command and an amount");
 
-    private final Size size;
-
-    public UpgradeWorkload() {
-        this(Size.DEFAULT);
-    }
-
-    private UpgradeWorkload(Size size) {
-        this.size = size;
-    }
-
     @Override
     public String name() {
         return "upgrade";
-    }
-
-    @Override
-    public Size size() {
-        return size;
     }
 
     /** It runs only where it is named. */
@@ -72,13 +57,8 @@ public final class UpgradeWorkload implements Workload {
     }
 
     @Override
-    public Workload sized(Size other) {
-        return new UpgradeWorkload(other);
-    }
-
-    @Override
     public Session begin(Setting setting) {
-        return new Upgrading();
+        return new Upgrading(setting.size());
     }
 
     /** The amount of a command with this verb. */
@@ -131,12 +111,18 @@ public final class UpgradeWorkload implements Workload {
         }
     }
 
-    private final class Upgrading implements Session {
+    private static final class Upgrading implements Session {
+        private final Size size;
+
         /**
          * By tag, and then by first sequence, as the correct replicas report them. The invariant {@code version-switch}
          * judges these switches.
          */
         private final Map<Integer, NavigableMap<Long, Integer>> versions = new TreeMap<>();
+
+        Upgrading(Size size) {
+            this.size = size;
+        }
 
         @Override
         public List<Mount> earlierMounts() {

@@ -27,7 +27,6 @@ import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 
 /** Services that depend on something that differs between replicas, such as a clock or the order of a hash map. */
@@ -170,7 +169,6 @@ class BrokenServiceTest {
                 scenario,
                 new StateMachineWorkload(
                         "broken",
-                        Size.DEFAULT,
                         () -> factory.create(instances),
                         (client, number, random) -> ByteString.copyFromUtf8("add")),
                 watcher);

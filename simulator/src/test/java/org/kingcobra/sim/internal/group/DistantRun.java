@@ -69,7 +69,7 @@ final class DistantRun implements Workload, Session {
         untilMicros = fromMicros + seconds * SECOND;
         Scenario.Deployment deployment =
                 Scenario.Deployment.PLAIN.withClockMicros(CLOCK_MICROS).in(Geography.parse(geography));
-        group = new SimGroup(1, new SimGroup.Shape(REPLICAS, this, pace, SETTINGS, deployment));
+        group = new SimGroup(1, new SimGroup.Shape(REPLICAS, this, new Size(1, 10_000, 1), pace, SETTINGS, deployment));
     }
 
     /** The client keeps this many writes in flight. */
@@ -177,16 +177,6 @@ final class DistantRun implements Workload, Session {
     @Override
     public String name() {
         return "distant";
-    }
-
-    @Override
-    public Size size() {
-        return new Size(1, 10_000, 1);
-    }
-
-    @Override
-    public Workload sized(Size other) {
-        return this;
     }
 
     @Override

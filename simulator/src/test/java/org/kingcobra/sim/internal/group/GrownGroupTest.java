@@ -33,7 +33,8 @@ class GrownGroupTest {
             1,
             new SimGroup.Shape(
                     REPLICAS,
-                    Workloads.named("counter").sized(new Size(1, 1_000, 1)),
+                    Workloads.named("counter"),
+                    new Size(1, 1_000, 1),
                     ClientPace.of(SECOND_MICROS / 10, SETTINGS),
                     SETTINGS,
                     Deployment.PLAIN.withSpareReplicas(3)));

@@ -94,13 +94,8 @@ final class NumberedOperations implements Workload, Session {
     }
 
     @Override
-    public Size size() {
+    public Size sizeFor(Size load) {
         return size;
-    }
-
-    @Override
-    public Workload sized(Size other) {
-        return this;
     }
 
     @Override

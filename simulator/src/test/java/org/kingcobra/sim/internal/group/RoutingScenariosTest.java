@@ -30,6 +30,7 @@ import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
 
@@ -52,9 +53,11 @@ class RoutingScenariosTest {
             5,
             new SimGroup.Shape(
                     4,
-                    Workloads.named("counter").sized(new Size(CLIENTS, OPERATIONS, 1)),
+                    Workloads.named("counter"),
+                    new Size(CLIENTS, OPERATIONS, 1),
                     new ClientPace(0, 2 * SETTINGS.leaderTimeoutMicros(), HOUR_MICROS, 1, 1),
-                    SETTINGS));
+                    SETTINGS,
+                    Deployment.PLAIN));
     private final RunChecks checks = new RunChecks(group);
     private final Map<OperationId, Long> sentMicros = new LinkedHashMap<>();
     private final List<Routing> routings = new ArrayList<>();
@@ -139,9 +142,11 @@ class RoutingScenariosTest {
                 5,
                 new SimGroup.Shape(
                         4,
-                        Workloads.named("counter").sized(new Size(64, operations, 1)),
+                        Workloads.named("counter"),
+                        new Size(64, operations, 1),
                         new ClientPace(0, 2 * SETTINGS.leaderTimeoutMicros(), HOUR_MICROS, 1, 1),
-                        SETTINGS));
+                        SETTINGS,
+                        Deployment.PLAIN));
         long[] messages = {0};
         busy.afterSending((from, message) -> messages[0]++);
 

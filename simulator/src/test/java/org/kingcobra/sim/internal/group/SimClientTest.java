@@ -26,6 +26,7 @@ import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
 
@@ -44,9 +45,11 @@ class SimClientTest {
             3,
             new SimGroup.Shape(
                     4,
-                    Workloads.named("counter").sized(new Size(CLIENTS, 40, 4)),
+                    Workloads.named("counter"),
+                    new Size(CLIENTS, 40, 4),
                     ClientPace.of(5_000, SETTINGS),
-                    SETTINGS));
+                    SETTINGS,
+                    Deployment.PLAIN));
     private final RunChecks checks = new RunChecks(group);
     private final List<Signed> signed = new ArrayList<>();
     private final List<ReplicaFault> blamed = new ArrayList<>();
@@ -163,9 +166,11 @@ class SimClientTest {
                 3,
                 new SimGroup.Shape(
                         4,
-                        Workloads.named("counter").sized(new Size(1, 200, 1)),
+                        Workloads.named("counter"),
+                        new Size(1, 200, 1),
                         eager,
-                        SETTINGS.withPendingEnvelopesMax(2)));
+                        SETTINGS.withPendingEnvelopesMax(2),
+                        Deployment.PLAIN));
         List<SimMessage> messages = new ArrayList<>();
         crowded.observe(event -> {
             if (event instanceof Sent sent) {

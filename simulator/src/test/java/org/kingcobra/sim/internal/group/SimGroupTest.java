@@ -19,7 +19,6 @@ import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.testing.ShareOfTries;
 
@@ -121,9 +120,13 @@ class SimGroupTest {
     @Tag("scaled")
     void aDiskThatHoldsOneFullLogNeverRunsOut(Durability durability) {
         for (int seed = 0; seed < TestCluster.seeds(5); seed++) {
-            Workload workload = Workloads.named("counter").sized(new Size(4, 60, 1));
             SimGroup.Shape shape = new SimGroup.Shape(
-                    4, workload, ClientPace.of(0, SETTINGS), SETTINGS, Deployment.PLAIN.with(durability));
+                    4,
+                    Workloads.named("counter"),
+                    new Size(4, 60, 1),
+                    ClientPace.of(0, SETTINGS),
+                    SETTINGS,
+                    Deployment.PLAIN.with(durability));
             SimGroup group = new SimGroup(seed, shape);
             group.disk(3).setCapacity(DISK_BYTES);
             assertTrue(group.run(HOUR_MICROS));
@@ -133,9 +136,15 @@ class SimGroupTest {
     }
 
     private SimGroup group(long seed, int replicas) {
-        Workload workload = Workloads.named("counter").sized(new Size(4, 25, 1));
-        SimGroup group =
-                new SimGroup(seed, new SimGroup.Shape(replicas, workload, ClientPace.of(0, SETTINGS), SETTINGS));
+        SimGroup group = new SimGroup(
+                seed,
+                new SimGroup.Shape(
+                        replicas,
+                        Workloads.named("counter"),
+                        new Size(4, 25, 1),
+                        ClientPace.of(0, SETTINGS),
+                        SETTINGS,
+                        Deployment.PLAIN));
         RunChecks watching = new RunChecks(group);
         group.observe(watching);
         checks = Optional.of(watching);

@@ -12,6 +12,7 @@ import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.report.Mark;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
 
@@ -30,9 +31,11 @@ class SimReaderTest {
             3,
             new SimGroup.Shape(
                     4,
-                    Workloads.named("register").sized(new Size(3, 120, 2)),
+                    Workloads.named("register"),
+                    new Size(3, 120, 2),
                     ClientPace.of(2_000, SETTINGS),
-                    SETTINGS));
+                    SETTINGS,
+                    Deployment.PLAIN));
     private final RunChecks checks = new RunChecks(group);
     private final List<Read> reads = new ArrayList<>();
 

@@ -26,7 +26,6 @@ import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.internal.timeline.TimelineRows.TimelineRow;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 
 /** The pages of known runs. */
@@ -128,7 +127,7 @@ class TimelineTest {
     private static SimReport run(Scenario scenario, Supplier<StateMachine> machine, Timeline timeline) {
         return Simulation.run(
                 scenario,
-                new StateMachineWorkload("test", Size.DEFAULT, machine, (client, number, random) -> ByteString.EMPTY),
+                new StateMachineWorkload("test", machine, (client, number, random) -> ByteString.EMPTY),
                 timeline);
     }
 

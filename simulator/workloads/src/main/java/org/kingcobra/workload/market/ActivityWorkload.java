@@ -1,6 +1,5 @@
 package org.kingcobra.workload.market;
 
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /**
@@ -8,19 +7,12 @@ import org.kingcobra.sim.workload.Workload;
  * documents.
  */
 abstract class ActivityWorkload implements Workload {
-    final Size size;
 
-    /** Counts the events in all runs of this workload, of any size. */
+    /** Counts the events in all runs of this workload. */
     final ActivityCounts tally;
 
-    ActivityWorkload(Size size, ActivityCounts tally) {
-        this.size = size;
+    ActivityWorkload(ActivityCounts tally) {
         this.tally = tally;
-    }
-
-    @Override
-    public final Size size() {
-        return size;
     }
 
     @Override

@@ -7,7 +7,6 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
@@ -22,11 +21,11 @@ public final class CourtWorkload extends ActivityWorkload {
     private static final int ONE_IN_CHEATS = 3;
 
     public CourtWorkload() {
-        this(Size.DEFAULT, new ActivityCounts());
+        this(new ActivityCounts());
     }
 
-    CourtWorkload(Size size, ActivityCounts tally) {
-        super(size, tally);
+    CourtWorkload(ActivityCounts tally) {
+        super(tally);
     }
 
     @Override
@@ -36,17 +35,17 @@ public final class CourtWorkload extends ActivityWorkload {
 
     /** A group that is too small gets more clients, which share its operations. */
     @Override
-    public Workload sized(Size other) {
-        if (other.clients() == 0 || other.clients() >= CLIENTS_MIN) {
-            return new CourtWorkload(other, tally);
+    public Size sizeFor(Size load) {
+        if (load.clients() == 0 || load.clients() >= CLIENTS_MIN) {
+            return load;
         }
-        int operations = other.operations() * other.clients() / CLIENTS_MIN;
-        return new CourtWorkload(new Size(CLIENTS_MIN, operations, other.together()), tally);
+        int operations = load.operations() * load.clients() / CLIENTS_MIN;
+        return new Size(CLIENTS_MIN, operations, load.together());
     }
 
     @Override
     public Session begin(Setting setting) {
-        return new MarketSession(setting, size, tally, CourtWorkload::activities);
+        return new MarketSession(setting, tally, CourtWorkload::activities);
     }
 
     /** A member that has turns to take begins nothing new, so that cases end within a short run. */

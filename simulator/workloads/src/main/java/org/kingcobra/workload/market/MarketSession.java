@@ -26,7 +26,6 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.workload.market.Participant.Mail;
 import org.kingcobra.workload.market.Participant.Role;
 import org.kingcobra.workload.market.Participant.Thrown;
@@ -40,7 +39,6 @@ final class MarketSession implements Session {
     private static final int READINGS_PER_STEP = 6;
 
     private final Setting setting;
-    private final Size size;
     private final ActivityCounts tally;
     private final Participant.Activities activities;
     private final MarketClock calendar;
@@ -48,9 +46,8 @@ final class MarketSession implements Session {
     private final Map<ClientId, Mail> mail = new TreeMap<>();
     private final List<Thrown> failures = new ArrayList<>();
 
-    MarketSession(Setting setting, Size size, ActivityCounts tally, Participant.Activities activities) {
+    MarketSession(Setting setting, ActivityCounts tally, Participant.Activities activities) {
         this.setting = setting;
-        this.size = size;
         this.tally = tally;
         this.activities = activities;
         this.model = new MarketModel(tally);
@@ -82,7 +79,7 @@ final class MarketSession implements Session {
     @Override
     public Actor actor(int client, RandomStream random) {
         Role role = new Role(client, setting, calendar, mail, new TreeMap<>(), failures, tally);
-        return new Participant(role, size, random, activities);
+        return new Participant(role, setting.size(), random, activities);
     }
 
     @Override

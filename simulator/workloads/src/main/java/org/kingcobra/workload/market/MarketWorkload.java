@@ -8,7 +8,6 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 import org.kingcobra.workload.market.ReadingActivity.Standing;
@@ -22,11 +21,11 @@ public final class MarketWorkload extends ActivityWorkload {
     private static final int CLIENTS_LEAST = 3;
 
     public MarketWorkload() {
-        this(Size.DEFAULT, new ActivityCounts());
+        this(new ActivityCounts());
     }
 
-    MarketWorkload(Size size, ActivityCounts tally) {
-        super(size, tally);
+    MarketWorkload(ActivityCounts tally) {
+        super(tally);
     }
 
     @Override
@@ -40,14 +39,14 @@ public final class MarketWorkload extends ActivityWorkload {
     }
 
     @Override
-    public Workload sized(Size other) {
-        int clients = other.clients() == 0 ? 0 : Math.max(CLIENTS_LEAST, other.clients());
-        return new MarketWorkload(new Size(clients, other.operations(), other.together()), tally);
+    public Size sizeFor(Size load) {
+        int clients = load.clients() == 0 ? 0 : Math.max(CLIENTS_LEAST, load.clients());
+        return new Size(clients, load.operations(), load.together());
     }
 
     @Override
     public Session begin(Setting setting) {
-        return new MarketSession(setting, size, tally, MarketWorkload::activities);
+        return new MarketSession(setting, tally, MarketWorkload::activities);
     }
 
     /** In half of the groups the goods have a dispute window. */

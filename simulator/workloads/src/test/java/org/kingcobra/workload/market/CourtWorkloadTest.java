@@ -12,7 +12,6 @@ import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /** The invariants say little unless the workload reaches the ends of the court's procedure. */
@@ -26,7 +25,7 @@ class CourtWorkloadTest {
         for (int seed = 0; seed < SEEDS_MAX && !hasReachedAll(tally); seed++) {
             String text = "v2:4:" + seed + ":court:4.128.64.1048576.1024.1000000.250000.1000000:8.450.8.6000"
                     + ":0:within.clock20000:none";
-            SimReport report = Simulation.run(Scenario.parse(text), new CourtWorkload(Size.DEFAULT, tally));
+            SimReport report = Simulation.run(Scenario.parse(text), new CourtWorkload(tally));
             assertEquals(List.of(), report.violations(), text);
         }
         assertTrue(hasReachedAll(tally), tally::toString);

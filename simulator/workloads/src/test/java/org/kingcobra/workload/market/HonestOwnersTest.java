@@ -13,7 +13,6 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**
@@ -57,7 +56,7 @@ class HonestOwnersTest {
 
     private void trade(long actionsMin, int operationsEach) {
         ActivityCounts tally = new ActivityCounts();
-        MarketWorkload market = new MarketWorkload(Size.DEFAULT, tally);
+        MarketWorkload market = new MarketWorkload(tally);
         ClientLoad load = new ClientLoad(CLIENTS, operationsEach, TOGETHER, THINK_MICROS);
         int runs = 0;
         while (actions(tally) < actionsMin || tally.of(Kind.CONVICTIONS) == 0) {

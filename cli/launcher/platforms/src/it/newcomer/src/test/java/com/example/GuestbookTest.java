@@ -15,7 +15,6 @@ import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.jqwik.FaultPlans;
 import org.kingcobra.sim.junit.Sim;
 import org.kingcobra.sim.junit.SimTest;
-import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.StateMachineWorkload;
 
 class GuestbookTest {
@@ -37,7 +36,7 @@ class GuestbookTest {
     @Property(tries = 20)
     void everybodyReadsTheSameGuestbook(@ForAll("scenarios") Scenario scenario) {
         StateMachineWorkload guestbook = new StateMachineWorkload(
-                "guestbook", Size.DEFAULT, Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("hello"));
+                "guestbook", Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("hello"));
         SimReport report = Simulation.run(scenario.withWorkload("guestbook"), guestbook);
         assertTrue(report.isClean(), report::toString);
     }
