@@ -20,6 +20,11 @@ public final class Violations {
         }
     }
 
+    /** Adds a violation that a replica shows by executing a batch. */
+    public void add(InvariantId invariant, SimEvent.Executed batch, String what) {
+        add(new Violation(invariant, batch.atMicros(), batch.replicaId(), batch.sequence(), what));
+    }
+
     /** Whether an invariant was violated. */
     public boolean has(InvariantId invariant) {
         return counts.containsKey(invariant);

@@ -14,7 +14,6 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerQueries.HopCount;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.ReplicaState;
@@ -51,7 +50,7 @@ final class MoneyInvariants implements Check {
         if (model.violation().isPresent()) {
             Violation found = model.violation().get();
             if (!findings.has(found.invariant())) {
-                add(found.invariant(), event, found.what());
+                findings.add(found.invariant(), event, found.what());
             }
         } else if (event.sequence() == model.sequence() && event.sequence() > checked) {
             checked = event.sequence();
@@ -74,7 +73,7 @@ final class MoneyInvariants implements Check {
 
     private void expect(Executed event, String subject, Object expected, Object actual) {
         if (!expected.equals(actual)) {
-            add(MONEY_IS_CONSERVED, event, subject + " should be " + expected + ", and is " + actual);
+            findings.add(MONEY_IS_CONSERVED, event, subject + " should be " + expected + ", and is " + actual);
         }
     }
 
@@ -84,7 +83,7 @@ final class MoneyInvariants implements Check {
             Optional<ClientId> owner = ledger.owner(coin);
             Optional<ClientId> expected = entry.getValue();
             if (!owner.equals(expected)) {
-                add(
+                findings.add(
                         NO_DOUBLE_SPEND,
                         event,
                         coin + " should be with " + words(expected) + ", and is with " + words(owner));
@@ -114,9 +113,5 @@ final class MoneyInvariants implements Check {
 
     private static String words(Optional<ClientId> somebody) {
         return somebody.map(ClientId::toString).orElse("nobody");
-    }
-
-    private void add(InvariantId invariant, Executed event, String what) {
-        findings.add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

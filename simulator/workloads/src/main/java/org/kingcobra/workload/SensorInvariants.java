@@ -17,10 +17,8 @@ import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
@@ -81,7 +79,7 @@ final class SensorInvariants implements Check {
                     .counts()
                     .compared();
             if (compared != held.comparisons(i)) {
-                add(
+                findings.add(
                         NO_FALSE_ACCUSATION,
                         event,
                         sensors.get(i).name() + " was compared " + compared + " times, but there was new evidence for "
@@ -96,15 +94,18 @@ final class SensorInvariants implements Check {
             if (round.value()
                     .filter(value -> value.estimate().compareTo(ChannelOwnerService.TRUTH) == 0)
                     .isEmpty()) {
-                add(FUSION_IS_SOUND, event, round + " lacks the value on which all honest sensors agree");
+                findings.add(FUSION_IS_SOUND, event, round + " lacks the value on which all honest sensors agree");
             }
             if (!round.watch().excluded().isEmpty() && !round.result().accused().isEmpty()) {
-                add(FUSION_IS_SOUND, event, round + " was fused with the excluded sensor, or without an honest one");
+                findings.add(
+                        FUSION_IS_SOUND,
+                        event,
+                        round + " was fused with the excluded sensor, or without an honest one");
             }
         }
         long heard = event.executor().service(ChannelOwnerService.class).heard();
         if (heard != depotRounds) {
-            add(
+            findings.add(
                     FUSION_IS_SOUND,
                     event,
                     "the owning service has heard " + heard + " rounds, but its channel had " + depotRounds);
@@ -114,7 +115,7 @@ final class SensorInvariants implements Check {
                         .service(FusionService.class)
                         .config(ChannelOwnerService.CHANNEL)
                         .isEmpty()) {
-            add(FUSION_IS_SOUND, event, "a client has deleted the service's channel");
+            findings.add(FUSION_IS_SOUND, event, "a client has deleted the service's channel");
         }
     }
 
@@ -134,12 +135,12 @@ final class SensorInvariants implements Check {
         }
         Interval hull = hull(round.round());
         if (!hull.contains(fused.bounds())) {
-            add(FUSION_IS_SOUND, event, round + " lies beyond " + hull + ", the hull of the honest readings");
+            findings.add(FUSION_IS_SOUND, event, round + " lies beyond " + hull + ", the hull of the honest readings");
         }
         boolean isComplete = fused.present() == config.rules().sensors().size();
         long truth = Measurand.truth(round.round());
         if (isComplete && !fused.bounds().contains(truth)) {
-            add(FUSION_IS_SOUND, event, round + " leaves out the truth, " + truth);
+            findings.add(FUSION_IS_SOUND, event, round + " leaves out the truth, " + truth);
         }
     }
 
@@ -157,12 +158,8 @@ final class SensorInvariants implements Check {
         for (Sensor sensor : config.rules().sensors().subList(0, honest)) {
             Counts counts = service.record(config.channel(), sensor.id()).counts();
             if (counts.equivocations() + counts.alarms() > 0) {
-                add(NO_FALSE_ACCUSATION, event, sensor.name() + " is convicted, and was honest: " + counts);
+                findings.add(NO_FALSE_ACCUSATION, event, sensor.name() + " is convicted, and was honest: " + counts);
             }
         }
-    }
-
-    private void add(InvariantId invariant, Executed event, String what) {
-        findings.add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

@@ -10,11 +10,9 @@ import java.util.TreeSet;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.ClockSent;
 import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
@@ -23,7 +21,6 @@ import org.kingcobra.sim.check.Violations;
  * goes back, and is never ahead of all correct clocks.
  */
 final class AgreedTimeCheck implements Check {
-    private static final InvariantId ID = AGREED_TIME;
 
     private record Shown(int replicaId, long agreedMicros) {}
 
@@ -61,7 +58,8 @@ final class AgreedTimeCheck implements Check {
         long agreed = event.executor().agreedTimeMicros();
         Shown first = shown.computeIfAbsent(event.sequence(), unused -> new Shown(event.replicaId(), agreed));
         if (first.agreedMicros() != agreed) {
-            add(
+            findings.add(
+                    AGREED_TIME,
                     event,
                     "replica " + event.replicaId() + " has the agreed time " + agreed + ", replica " + first.replicaId()
                             + " has " + first.agreedMicros());
@@ -112,20 +110,18 @@ final class AgreedTimeCheck implements Check {
     void endBatch(Executed event) {
         Shown first = shown.getOrDefault(event.sequence(), new Shown(event.replicaId(), nowMicros));
         if (first.agreedMicros() != nowMicros) {
-            add(
+            findings.add(
+                    AGREED_TIME,
                     event,
                     "replica " + first.replicaId() + " has the agreed time " + first.agreedMicros() + ", not "
                             + nowMicros);
         }
         if (nowMicros > highestHonestMicros) {
-            add(
+            findings.add(
+                    AGREED_TIME,
                     event,
                     "agreed time is " + nowMicros + ", and no correct clock has shown more than "
                             + highestHonestMicros);
         }
-    }
-
-    private void add(Executed event, String what) {
-        findings.add(new Violation(ID, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

@@ -53,13 +53,11 @@ public final class StateComparison implements Check {
         First first = states.putIfAbsent(event.sequence(), new First(event.replicaId(), state));
         if (first != null && !first.state().equals(state)) {
             between(first.state(), state)
-                    .ifPresent(difference -> findings.add(new Violation(
+                    .ifPresent(difference -> findings.add(
                             AGREEMENT,
-                            event.atMicros(),
-                            event.replicaId(),
-                            event.sequence(),
+                            event,
                             "replica " + first.replicaId() + " and replica " + event.replicaId()
-                                    + " have different states after equal batches: " + difference)));
+                                    + " have different states after equal batches: " + difference));
         }
     }
 

@@ -13,7 +13,6 @@ import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.Signed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
@@ -83,13 +82,11 @@ public final class TimeFreshnessCheck implements Check {
         long ageMicros = signedMicros.getOrDefault(envelope, agreedMicros) - agreedMicros;
         long limitMicros = Math.max(25 * clocks.periodMicros(), 4 * timeoutMicros);
         if (ageMicros > limitMicros && !clocks.wasWithheld().getAsBoolean()) {
-            findings.add(new Violation(
+            findings.add(
                     AGREED_TIME,
-                    event.atMicros(),
-                    event.replicaId(),
-                    event.sequence(),
+                    event,
                     "a command sees a time that is " + ageMicros + " us before it was signed, and the limit is "
-                            + limitMicros + " us"));
+                            + limitMicros + " us");
         }
     }
 }

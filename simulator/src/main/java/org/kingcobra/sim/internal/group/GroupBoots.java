@@ -13,7 +13,6 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.replica.Startup;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -242,7 +241,7 @@ final class GroupBoots implements BootMachines {
 
     @Override
     public void violate(int replicaId, String what) {
-        group.violate(new Violation(SAFE_START, group.nowMicros(), replicaId, 0, what));
+        group.violate(SAFE_START, replicaId, what);
     }
 
     @Override

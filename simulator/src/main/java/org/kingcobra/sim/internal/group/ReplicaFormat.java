@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.model.FormatVersion;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.scenario.Scenario;
@@ -51,13 +50,11 @@ final class ReplicaFormat {
             ByteString bytes = MessageCodec.encode(
                     ordering.message(), version.agreeWith(theirs.number()).orElseThrow());
             if (!MessageCodec.decode(bytes, theirs).equals(Optional.of(ordering.message()))) {
-                group.violate(new Violation(
+                group.violate(
                         VOTES_ARE_KEPT,
-                        group.nowMicros(),
                         replicaId,
-                        0,
                         "replica " + to + " cannot read in " + theirs + " what it sends in " + version + ": "
-                                + ordering.message().getClass().getSimpleName()));
+                                + ordering.message().getClass().getSimpleName());
             }
         }
         group.send(replicaId, to, message);

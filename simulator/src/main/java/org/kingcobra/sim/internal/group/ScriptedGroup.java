@@ -23,7 +23,6 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.Violation;
@@ -171,13 +170,13 @@ public final class ScriptedGroup {
         } else if (event instanceof SimEvent.Restarted restart && restart.disk().deceives()) {
             replica(id).setUnaccountable();
         } else if (event instanceof SimEvent.Failed failed) {
-            violate(NO_LIBRARY_BUG, id, "library bug: " + failed.error());
+            group.violate(NO_LIBRARY_BUG, id, "library bug: " + failed.error());
         } else if (event instanceof SimEvent.Diverged diverged) {
-            violate(AGREEMENT, id, "it has another state after batch " + diverged.sequence());
+            group.violate(AGREEMENT, id, "it has another state after batch " + diverged.sequence());
         } else if (event instanceof SimEvent.Reported report
                 && (replica(report.evidence().accused()).isAccountable()
                         || !group.identities().proves(report.evidence()))) {
-            violate(
+            group.violate(
                     NO_FALSE_ACCUSATION,
                     id,
                     "its evidence hits a correct replica, or proves nothing: " + report.evidence());
@@ -189,12 +188,8 @@ public final class ScriptedGroup {
 
     private void checkSuspicion(int replicaId, int peer, String reason) {
         if (!script.isHostile(replica(peer).party) && replica(peer).isAccountable()) {
-            violate(NO_FALSE_ACCUSATION, replicaId, "it suspects the honest replica " + peer + ": " + reason);
+            group.violate(NO_FALSE_ACCUSATION, replicaId, "it suspects the honest replica " + peer + ": " + reason);
         }
-    }
-
-    private void violate(InvariantId invariant, int replicaId, String what) {
-        group.violate(new Violation(invariant, nowMicros(), replicaId, 0, what));
     }
 
     private final class HistoryPeers implements SimHistory.Peers {

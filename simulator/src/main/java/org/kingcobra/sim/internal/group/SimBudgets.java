@@ -19,7 +19,6 @@ import org.kingcobra.bft.internal.replica.SenderBudgets;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.byzantine.PeerFlood;
 import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -152,7 +151,7 @@ final class SimBudgets {
     private void object(String fault) {
         if (!hasObjected && !group.isByzantine(replicaId)) {
             hasObjected = true;
-            group.violate(new Violation(PEER_BUDGETS, group.nowMicros(), replicaId, 0, fault));
+            group.violate(PEER_BUDGETS, replicaId, fault);
         }
     }
 }

@@ -42,7 +42,6 @@ import org.kingcobra.sim.check.SimEvent.Read;
 import org.kingcobra.sim.check.SimEvent.ReplyReceived;
 import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.SimEvent.Unanswered;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
@@ -154,12 +153,8 @@ final class SimClient {
         this.turns = group.random("instances of " + role.node());
         this.audits = group.random("audits of " + role.node());
         this.withdrawals = group.random("withdrawals of " + role.node());
-        this.notSent = new NotSentCheck(() -> group.violate(new Violation(
-                CORRECT_REPLIES,
-                group.nowMicros(),
-                role.node(),
-                0,
-                "the client has signed a command that it reported as not sent")));
+        this.notSent = new NotSentCheck(() -> group.violate(
+                CORRECT_REPLIES, role.node(), "the client has signed a command that it reported as not sent"));
         for (int i = 0; i < pace.instances(); i++) {
             cores.add(newCore());
         }
@@ -510,8 +505,7 @@ final class SimClient {
         } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
             readAnswers
                     .objection(configuration().size())
-                    .ifPresent(why -> group.violate(new Violation(
-                            LINEARIZABILITY, group.nowMicros(), node(), 0, "it believes a fast read, but " + why)));
+                    .ifPresent(why -> group.violate(LINEARIZABILITY, node(), "it believes a fast read, but " + why));
             endRead(read.reply());
             start();
             endIfDone();

@@ -20,6 +20,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.state.TileException;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Crashed;
@@ -422,6 +423,11 @@ final class SimGroup {
 
     void violate(Violation violation) {
         log.violate(violation);
+    }
+
+    /** Reports a violation that happens now, and concerns no single batch. */
+    void violate(InvariantId invariant, int node, String what) {
+        violate(new Violation(invariant, nowMicros(), node, 0, what));
     }
 
     Marks marks() {

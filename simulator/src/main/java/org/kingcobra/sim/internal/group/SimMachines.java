@@ -11,7 +11,6 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
@@ -68,21 +67,11 @@ final class SimMachines {
      */
     void verify(int replicaId, ConfigurationChain chain) {
         if (!group.identities().learn(chain)) {
-            group.violate(new Violation(
-                    VOTERS_ARE_CONSISTENT,
-                    group.nowMicros(),
-                    replicaId,
-                    0,
-                    "the genesis does not lead to " + chain.newest()));
+            group.violate(VOTERS_ARE_CONSISTENT, replicaId, "the genesis does not lead to " + chain.newest());
         }
         chain.newest().members().forEach((id, member) -> {
             if (member.votes() && member.address().equals(WRONG_ADDRESS)) {
-                group.violate(new Violation(
-                        VOTERS_ARE_CONSISTENT,
-                        group.nowMicros(),
-                        id,
-                        0,
-                        "it votes, although nobody can reach its address"));
+                group.violate(VOTERS_ARE_CONSISTENT, id, "it votes, although nobody can reach its address");
             }
         });
     }
@@ -106,12 +95,8 @@ final class SimMachines {
                         .chain()
                         .numbered(newest.number())
                         .equals(Optional.of(newest))) {
-            group.violate(new Violation(
-                    VOTERS_ARE_CONSISTENT,
-                    group.nowMicros(),
-                    node,
-                    0,
-                    "it believes in " + newest + ", which the group has not ordered"));
+            group.violate(
+                    VOTERS_ARE_CONSISTENT, node, "it believes in " + newest + ", which the group has not ordered");
         }
     }
 

@@ -485,12 +485,7 @@ final class SimReplica {
         costs.read(answer.result().isPresent() ? node().executor().readSteps() : 0);
         if (!group.isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
             String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";
-            group.violate(new Violation(
-                    LINEARIZABILITY,
-                    group.nowMicros(),
-                    replicaId,
-                    0,
-                    "it answers a read with " + mark + ", but " + fault));
+            group.violate(LINEARIZABILITY, replicaId, "it answers a read with " + mark + ", but " + fault);
         }
     }
 
@@ -537,8 +532,7 @@ final class SimReplica {
         public void send(int to, Message message) {
             if (isAlive()) {
                 if (!hasSynced && message instanceof Message.VoteMessage) { // A kill leaves readable, unsynced records.
-                    group.violate(new Violation(
-                            VOTES_ARE_KEPT, group.nowMicros(), replicaId, 0, "it votes before its first sync"));
+                    group.violate(VOTES_ARE_KEPT, replicaId, "it votes before its first sync");
                 }
                 if (message instanceof Message.VoteMessage cast
                         && cast.vote().kind() == SignedKind.ACCEPT

@@ -113,7 +113,7 @@ public final class SimRun {
         }
         converge(deadline);
         if (group.isDone() && !hasConverged()) {
-            group.violate(new Violation(LIVENESS, group.nowMicros(), Violation.NOWHERE, 0, standing()));
+            group.violate(LIVENESS, Violation.NOWHERE, standing());
         }
         checks.end();
         upgrade.ifPresent(SimUpgrade::end);
@@ -163,12 +163,8 @@ public final class SimRun {
             group.settle(group.nowMicros() + CONVERGED_EVERY_MICROS);
         }
         operator.awaited()
-                .ifPresent(what -> group.violate(new Violation(
-                        LIVENESS,
-                        group.nowMicros(),
-                        Violation.NOWHERE,
-                        0,
-                        "the authority waits for " + what + ": " + group)));
+                .ifPresent(what ->
+                        group.violate(LIVENESS, Violation.NOWHERE, "the authority waits for " + what + ": " + group));
         long deadline = group.nowMicros() + boundMicros;
         group.sendFinalRequest();
         group.runOn(deadline);

@@ -20,7 +20,6 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.SimEvent.Blamed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.workload.Actor;
@@ -110,12 +109,7 @@ final class SimSubscription implements EventSequencer.SubscriberIo {
 
     private void require(boolean holds, String fault) {
         if (!holds) {
-            group.violate(new Violation(
-                    EVENTS_IN_ORDER,
-                    group.nowMicros(),
-                    client.node(),
-                    0,
-                    "its subscription to " + topic + " " + fault));
+            group.violate(EVENTS_IN_ORDER, client.node(), "its subscription to " + topic + " " + fault);
         }
     }
 

@@ -273,12 +273,8 @@ final class SimUpgrade implements Observer, OperatorScript {
     void end() {
         stopped.stream()
                 .filter(replicaId -> !hasSwitched && !group.isByzantine(replicaId))
-                .forEach(replicaId -> group.violate(new Violation(
-                        VERSION_SWITCH,
-                        group.nowMicros(),
-                        replicaId,
-                        0,
-                        "it has stopped for a version that never came into force")));
+                .forEach(replicaId -> group.violate(
+                        VERSION_SWITCH, replicaId, "it has stopped for a version that never came into force"));
     }
 
     @Override

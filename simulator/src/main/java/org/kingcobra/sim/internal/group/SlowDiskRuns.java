@@ -10,7 +10,6 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
@@ -144,12 +143,7 @@ public final class SlowDiskRuns {
 
         private void require(boolean holds, String otherwise) {
             if (!holds) {
-                group.violate(new Violation(
-                        SLOW_DISK,
-                        group.nowMicros(),
-                        slow,
-                        0,
-                        "replica " + slow + " alone has a slow disk, but " + otherwise));
+                group.violate(SLOW_DISK, slow, "replica " + slow + " alone has a slow disk, but " + otherwise);
             }
         }
     }

@@ -32,12 +32,10 @@ import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.market.MarketEvents;
 import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.Signed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.workload.market.FraudModel.Proven;
 import org.kingcobra.workload.market.MarketModel.Deal;
@@ -118,11 +116,11 @@ final class MarketInvariants implements Check {
             known.model().takeSettled(); // the deal ended long ago, so others may hold the coins by now
             known.model().cheats().takeProven();
         }
-        known.model().takeWrong().forEach(what -> add(DEADLINES_ARE_MET, event, what));
-        known.model().court().takeWrong().forEach(wrong -> add(wrong.invariant(), event, wrong.what()));
+        known.model().takeWrong().forEach(what -> findings.add(DEADLINES_ARE_MET, event, what));
+        known.model().court().takeWrong().forEach(wrong -> findings.add(wrong.invariant(), event, wrong.what()));
         known.failures().stream()
                 .filter(thrown -> !dishonest.contains(thrown.at()))
-                .forEach(thrown -> add(SERVICE_NEVER_THROWS, event, "a client class threw " + thrown.what()));
+                .forEach(thrown -> findings.add(SERVICE_NEVER_THROWS, event, "a client class threw " + thrown.what()));
         known.failures().clear();
     }
 
@@ -133,7 +131,7 @@ final class MarketInvariants implements Check {
             if (!owner.equals(Optional.of(settled.owner()))
                     && !dishonest.contains(settled.owner())
                     && !isTransferredOn(settled, event)) {
-                add(
+                findings.add(
                         DEADLINES_ARE_MET,
                         event,
                         settled.coin() + " went to " + settled.owner() + " " + settled.how() + ", and is with "
@@ -151,7 +149,7 @@ final class MarketInvariants implements Check {
                 .escrowed(known.model().nowMicros(), event.executor().service(CourtService.class));
         long escrowed = ledger.supply().escrowed();
         if (!ofTrades.contains(escrowed - promised)) {
-            add(
+            findings.add(
                     DEADLINES_ARE_MET,
                     event,
                     escrowed + " are in escrow at " + known.model().nowMicros() + ", and should be " + promised
@@ -191,7 +189,7 @@ final class MarketInvariants implements Check {
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
                 .flatMap(leaf -> event(leaf, ClosedRound.class).stream())
                 .flatMap(round -> known.model().rounds().wrong(round).stream())
-                .forEach(what -> add(FUSION_IS_SOUND, event, what));
+                .forEach(what -> findings.add(FUSION_IS_SOUND, event, what));
     }
 
     private void hear(BatchOutcome.Answer leaf) {
@@ -225,7 +223,7 @@ final class MarketInvariants implements Check {
         for (ClientId key : known.model().court().proven()) {
             boolean isNew = convicted.add(key);
             if (isNew && !dishonest.contains(key)) {
-                add(NO_FALSE_ACCUSATION, event, key + " is convicted by a proof, and is honest");
+                findings.add(NO_FALSE_ACCUSATION, event, key + " is convicted by a proof, and is honest");
             } else if (isNew && known.cheats().contains(key)) {
                 known.tally().count(ActivityCounts.Kind.CONVICTIONS);
             }
@@ -233,15 +231,11 @@ final class MarketInvariants implements Check {
         for (Proven proven : known.model().cheats().takeProven()) {
             known.tally().count(ActivityCounts.Kind.PROOFS);
             if (!convicted.contains(proven.cheat())) {
-                add(
+                findings.add(
                         FAULTS_ARE_REPORTED,
                         event,
                         proven.cheat() + " has cheated about " + proven.about() + ", and is not convicted");
             }
         }
-    }
-
-    private void add(InvariantId invariant, Executed event, String what) {
-        findings.add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }
