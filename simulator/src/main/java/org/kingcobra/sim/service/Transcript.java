@@ -2,8 +2,6 @@ package org.kingcobra.sim.service;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -25,6 +23,7 @@ import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 
 /** The oracle's executed commands, and the lines of a report that show them as records. Texts are made only for a report. */
 final class Transcript {
@@ -113,8 +112,8 @@ final class Transcript {
         if (alone.tree().root().equals(replica.tree().root())) {
             return Optional.empty();
         }
-        List<Leaf> expected = Lists.transform(alone.leaves(), answer -> parse(answer.leaf()));
-        List<Leaf> actual = Lists.transform(replica.leaves(), answer -> parse(answer.leaf()));
+        List<Leaf> expected = Lists.transform(alone.leaves(), ExecutorOutput::leaf);
+        List<Leaf> actual = Lists.transform(replica.leaves(), ExecutorOutput::leaf);
         for (int i = 0; i < Math.max(expected.size(), actual.size()); i++) {
             Leaf right = i < expected.size() ? expected.get(i) : Leaf.getDefaultInstance();
             Leaf given = i < actual.size() ? actual.get(i) : Leaf.getDefaultInstance();
@@ -152,13 +151,5 @@ final class Transcript {
 
     private static Reply reply(OperationResult result) {
         return new Reply(result.getEffective(), result.getStatus(), result.getResult());
-    }
-
-    private static Leaf parse(ByteString leaf) {
-        try {
-            return Leaf.parseFrom(leaf);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
-        }
     }
 }

@@ -7,8 +7,6 @@ import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerQueries.HopCount;
@@ -20,6 +18,7 @@ import org.kingcobra.sim.check.SimEvent.ReplicaState;
 import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.workload.ledger.ReferenceLedger;
 
 /**
@@ -60,13 +59,10 @@ final class MoneyInvariants implements Check {
             if (findings.list().isEmpty()) { // A misplaced coin makes the balances differ too.
                 Map<ClientId, Long> balances = model.balances();
                 expect(event, "the table of balances", balances, Maps.toMap(balances.keySet(), ledger::balance));
-                HopCount count = new HopCount();
-                Reply hops = event.executor().read(NamedRequest.TAG, NamedRequest.payloadOf(count));
-                expect(
-                        event,
-                        "the number of hops",
-                        model.hopCount(),
-                        NamedRequest.answer(count, hops).orThrow().hops());
+                long hops = ExecutorOutput.read(event.executor(), new HopCount())
+                        .orThrow()
+                        .hops();
+                expect(event, "the number of hops", model.hopCount(), hops);
             }
         }
     }

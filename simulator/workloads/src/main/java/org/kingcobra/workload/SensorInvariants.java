@@ -3,12 +3,8 @@ package org.kingcobra.workload;
 import static org.kingcobra.sim.check.InvariantId.FUSION_IS_SOUND;
 import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.internal.execution.BatchOutcome.Answer;
-import org.kingcobra.bft.internal.wire.Leaf;
-import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
@@ -20,6 +16,7 @@ import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 
 /**
  * Checks {@code fusion-is-sound} and {@code no-false-accusation}. The invariant {@code fusion-is-sound}: a fused
@@ -61,7 +58,7 @@ final class SensorInvariants implements Check {
         String topic = FusionService.topic(channel);
         return event.execution().leaves().stream()
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
-                .map(SensorInvariants::closed)
+                .map(leaf -> ExecutorOutput.event(leaf, ClosedRound.class).orElseThrow())
                 .toList();
     }
 
@@ -116,16 +113,6 @@ final class SensorInvariants implements Check {
                         .config(ChannelOwnerService.CHANNEL)
                         .isEmpty()) {
             findings.add(FUSION_IS_SOUND, event, "a client has deleted the service's channel");
-        }
-    }
-
-    private static ClosedRound closed(Answer reported) {
-        try {
-            return RecordCodec.of(ClosedRound.class)
-                    .tryDecode(Leaf.parseFrom(reported.leaf()).getEvent().getPayload())
-                    .orElseThrow();
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected an event, as the executor has written it", e);
         }
     }
 

@@ -6,7 +6,6 @@ import static org.kingcobra.sim.check.InvariantId.LIVENESS;
 import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -167,8 +166,8 @@ final class AgreementCheck implements Check {
             List<BatchOutcome.Answer> others = other.execution().leaves();
             int command = 0;
             for (int i = 0; i < Math.min(ones.size(), others.size()); i++) {
-                Leaf first = parse(ones.get(i).leaf());
-                Leaf second = parse(others.get(i).leaf());
+                Leaf first = ExecutorOutput.leaf(ones.get(i));
+                Leaf second = ExecutorOutput.leaf(others.get(i));
                 if (!first.equals(second)) {
                     return inLeaf(first, second, command);
                 }
@@ -213,14 +212,6 @@ final class AgreementCheck implements Check {
         static String abbreviated(ByteString client) {
             return HexFormat.of()
                     .formatHex(client.substring(0, Math.min(client.size(), 4)).toByteArray());
-        }
-
-        private static Leaf parse(ByteString leaf) {
-            try {
-                return Leaf.parseFrom(leaf);
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
-            }
         }
     }
 

@@ -6,7 +6,6 @@ import static org.kingcobra.sim.check.InvariantId.EXACTLY_ONCE;
 import static org.kingcobra.sim.check.InvariantId.VALIDITY;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -157,7 +156,10 @@ final class Reexecution implements Check, Order {
 
         OneBatch(Executed event) {
             this.event = event;
-            event.execution().leaves().forEach(answer -> reply(answer.leaf()).ifPresent(replies::add));
+            event.execution().leaves().stream()
+                    .map(ExecutorOutput::leaf)
+                    .filter(Leaf::hasReply)
+                    .forEach(leaf -> replies.add(leaf.getReply()));
         }
 
         void replay() {
@@ -347,26 +349,22 @@ final class Reexecution implements Check, Order {
         private void executeCoreCommand(Envelope envelope, int index, Reply actual) {
             boolean isOfReplica =
                     services.signedByReplicas().apply(envelope.bytes()).isPresent();
-            try {
-                CoreCommandProto core = CoreCommandProto.parseFrom(
-                        envelope.operations().get(index).payload());
-                if (core.hasRecall() && actual.effective()) {
-                    expectRecalled(envelope, core.getRecall());
-                } else if (core.getAuthority().hasErase() && actual.isDone()) {
-                    windows.erase(event.sequence(), services.clock().nowMicros());
-                }
-                boolean advances = isOfReplica
-                        && core.hasClockReading()
-                        && services.clock()
-                                .take(
-                                        envelope.client(),
-                                        windows.isLatest(envelope, index),
-                                        core.getClockReading().getEpochMicros());
-                if (advances) {
-                    services.model().onTime(services.clock().nowMicros());
-                }
-            } catch (InvalidProtocolBufferException e) {
-                // A Byzantine client has sent junk, which moves no clock.
+            CoreCommandProto core =
+                    CoreModel.parse(envelope.operations().get(index).payload());
+            if (core.hasRecall() && actual.effective()) {
+                expectRecalled(envelope, core.getRecall());
+            } else if (core.getAuthority().hasErase() && actual.isDone()) {
+                windows.erase(event.sequence(), services.clock().nowMicros());
+            }
+            boolean advances = isOfReplica
+                    && core.hasClockReading()
+                    && services.clock()
+                            .take(
+                                    envelope.client(),
+                                    windows.isLatest(envelope, index),
+                                    core.getClockReading().getEpochMicros());
+            if (advances) {
+                services.model().onTime(services.clock().nowMicros());
             }
         }
 
@@ -413,14 +411,5 @@ final class Reexecution implements Check, Order {
                 .setStatus(reply.status())
                 .setResult(reply.result())
                 .build();
-    }
-
-    private static Optional<EnvelopeReply> reply(ByteString leaf) {
-        try {
-            Leaf parsed = Leaf.parseFrom(leaf);
-            return parsed.hasReply() ? Optional.of(parsed.getReply()) : Optional.empty();
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
-        }
     }
 }

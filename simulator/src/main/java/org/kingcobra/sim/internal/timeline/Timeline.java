@@ -2,7 +2,6 @@ package org.kingcobra.sim.internal.timeline;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +19,6 @@ import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
@@ -40,6 +38,7 @@ import org.kingcobra.sim.check.SimEvent.Restored;
 import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.SimEvent.Suspected;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
@@ -199,19 +198,12 @@ public final class Timeline implements Observer {
         for (BatchOutcome.Answer answer : execution.leaves()) {
             if (text.isPresent() && answer.topic().isPresent()) {
                 String topic = answer.topic().get();
+                ByteString payload = ExecutorOutput.leaf(answer).getEvent().getPayload();
                 lines.append("\npublishes ")
-                        .append(text.get().event(topic, payload(answer)).orElse(topic));
+                        .append(text.get().event(topic, payload).orElse(topic));
             }
         }
         return lines.toString();
-    }
-
-    private static ByteString payload(BatchOutcome.Answer event) {
-        try {
-            return Leaf.parseFrom(event.leaf()).getEvent().getPayload();
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
-        }
     }
 
     private void compared(Moment moment, long sequence, Digest head) {

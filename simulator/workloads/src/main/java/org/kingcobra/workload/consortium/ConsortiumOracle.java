@@ -18,7 +18,6 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,7 +51,6 @@ import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
-import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
@@ -64,6 +62,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.check.ReplyProseCheck;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.report.SimReport;
@@ -456,7 +455,7 @@ final class ConsortiumOracle {
             List<Object> own = new ArrayList<>();
             List<BatchOutcome.Answer> others = new ArrayList<>();
             for (BatchOutcome.Answer leaf : leaves) {
-                PublishedEvent event = eventOf(leaf);
+                PublishedEvent event = ExecutorOutput.leaf(leaf).getEvent();
                 CommerceOracle.decode(event.getTopic(), event.getPayload())
                         .ifPresentOrElse(own::add, () -> others.add(leaf));
             }
@@ -644,7 +643,8 @@ final class ConsortiumOracle {
                         .setFirst(number == 1)
                         .setPayload(all.get(i).body())
                         .build();
-                PublishedEvent actual = eventOf(leaves.get(i - first));
+                PublishedEvent actual =
+                        ExecutorOutput.leaf(leaves.get(i - first)).getEvent();
                 InvariantViolationException.unless(
                         actual.toBuilder().clearSalt().build().equals(expected)
                                 && actual.getSalt().isEmpty() != ModelEvents.isGuarded(topic, version),
@@ -653,14 +653,6 @@ final class ConsortiumOracle {
                         number,
                         topic);
             }
-        }
-    }
-
-    private static PublishedEvent eventOf(BatchOutcome.Answer answer) {
-        try {
-            return Leaf.parseFrom(answer.leaf()).getEvent();
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
         }
     }
 }

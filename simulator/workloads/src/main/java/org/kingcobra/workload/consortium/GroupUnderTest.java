@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.Iterator;
 import java.util.SortedMap;
-import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -13,6 +12,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 
 /** A group as its clients use it: the simulated replicas of a consortium, or a {@link SingleExecutorGroup}. */
 public interface GroupUnderTest {
@@ -35,8 +35,7 @@ public interface GroupUnderTest {
     }
 
     default <R> R read(Query<R> query) {
-        return NamedRequest.answer(query, state().read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
-                .orThrow();
+        return ExecutorOutput.read(state(), query).orThrow();
     }
 
     /** The size of a table of the ledger. */

@@ -53,6 +53,7 @@ import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.ServiceRequest;
 import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**
@@ -330,9 +331,7 @@ final class CourtModel {
     /** Each phase ends at its deadline, and begins once for each panel. So every case ends. */
     private void checkDeadline(long number, BatchExecutor executor) {
         LookUpCase query = new LookUpCase(number);
-        Optional<CourtCase> found = NamedRequest.answer(
-                        query, executor.read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
-                .value();
+        Optional<CourtCase> found = ExecutorOutput.read(executor, query).value();
         if (found.isEmpty()) {
             broken("case " + number + " is gone without a verdict");
             return;

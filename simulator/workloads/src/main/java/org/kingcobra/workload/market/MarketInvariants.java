@@ -7,7 +7,6 @@ import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
 
 import com.google.common.collect.Range;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,9 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.CourtService;
 import org.kingcobra.court.Verdict;
@@ -37,6 +34,7 @@ import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.workload.market.FraudModel.Proven;
 import org.kingcobra.workload.market.MarketModel.Deal;
 import org.kingcobra.workload.market.MarketModel.Settled;
@@ -177,7 +175,7 @@ final class MarketInvariants implements Check {
     /** The coin's latest holders, newest first. */
     private static List<Trail.Step> trail(CoinId coin, Executed event) {
         LedgerQueries.TrailOf query = new LedgerQueries.TrailOf(coin, 0);
-        return NamedRequest.answer(query, event.executor().read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
+        return ExecutorOutput.read(event.executor(), query)
                 .value()
                 .map(Trail::steps)
                 .orElse(List.of());
@@ -187,7 +185,7 @@ final class MarketInvariants implements Check {
         String topic = FusionService.topic(SensorActivity.CHANNEL);
         event.execution().leaves().stream()
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
-                .flatMap(leaf -> event(leaf, ClosedRound.class).stream())
+                .flatMap(leaf -> ExecutorOutput.event(leaf, ClosedRound.class).stream())
                 .flatMap(round -> known.model().rounds().wrong(round).stream())
                 .forEach(what -> findings.add(FUSION_IS_SOUND, event, what));
     }
@@ -195,27 +193,18 @@ final class MarketInvariants implements Check {
     private void hear(BatchOutcome.Answer leaf) {
         String topic = leaf.topic().orElse("");
         if (topic.equals(NamedRequest.topic(Verdict.class, ""))) {
-            event(leaf, Verdict.class).ifPresent(known.model().court()::heard);
+            ExecutorOutput.event(leaf, Verdict.class).ifPresent(known.model().court()::heard);
         } else if (topic.startsWith(NamedRequest.topic(Received.class, ""))) {
-            event(leaf, Received.class).ifPresent(known.model()::heard);
+            ExecutorOutput.event(leaf, Received.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestOpened.class, ""))) {
-            event(leaf, MarketEvents.RequestOpened.class).ifPresent(known.model()::heard);
+            ExecutorOutput.event(leaf, MarketEvents.RequestOpened.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestClosed.class, ""))) {
-            event(leaf, MarketEvents.RequestClosed.class).ifPresent(known.model()::heard);
+            ExecutorOutput.event(leaf, MarketEvents.RequestClosed.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(TradeSettled.class, ""))) {
-            event(leaf, TradeSettled.class).ifPresent(known.model()::heard);
+            ExecutorOutput.event(leaf, TradeSettled.class).ifPresent(known.model()::heard);
         } else if (topic.equals(NamedRequest.topic(DisputingService.ClaimSettled.class, ""))) {
-            event(leaf, DisputingService.ClaimSettled.class)
+            ExecutorOutput.event(leaf, DisputingService.ClaimSettled.class)
                     .ifPresent(known.model().court()::heard);
-        }
-    }
-
-    private static <E> Optional<E> event(BatchOutcome.Answer leaf, Class<E> type) {
-        try {
-            return RecordCodec.of(type)
-                    .tryDecode(Leaf.parseFrom(leaf.leaf()).getEvent().getPayload());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected an event, as the executor has written it", e);
         }
     }
 
