@@ -79,7 +79,7 @@ public interface Actor {
     boolean isDone();
 
     /** An actor that sends a fixed number of operations, a few in each envelope, and ignores the replies. */
-    final class Script implements Actor {
+    class Script implements Actor {
         private final IntFunction<RequestedOperation> operations;
         private final Size size;
         private final RandomStream random;
@@ -105,6 +105,11 @@ public interface Actor {
                 envelope.add(operations.apply(asked++));
             }
             return envelope;
+        }
+
+        /** Leaves out the next operation, because the actor sends a read instead. */
+        protected final void skip() {
+            asked++;
         }
 
         @Override

@@ -3,7 +3,6 @@ package org.kingcobra.workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
@@ -59,7 +58,7 @@ final class SensorActor extends ServiceUser {
         }
         if (!isOpen) {
             waits = true;
-            ask(envelope, NamedRequest.TAG, NamedRequest.payloadOf(new GetChannel(config.channel())), reply -> {
+            ask(envelope, RequestedOperation.of(new GetChannel(config.channel())), reply -> {
                 waits = false;
                 isOpen = reply.isDone();
             });
@@ -81,7 +80,7 @@ final class SensorActor extends ServiceUser {
     }
 
     private void ask(List<RequestedOperation> envelope, Request<?> request) {
-        ask(envelope, NamedRequest.TAG, NamedRequest.payloadOf(request), Reader.NONE);
+        ask(envelope, RequestedOperation.of(request), reply -> {});
     }
 
     private Request<?> inquiry() {

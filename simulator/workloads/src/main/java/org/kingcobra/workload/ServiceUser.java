@@ -1,9 +1,8 @@
 package org.kingcobra.workload;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Consumer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
@@ -16,18 +15,12 @@ import org.kingcobra.sim.workload.Size;
  * sending.
  */
 abstract class ServiceUser implements Actor {
-    /** The handler of an answer. */
-    interface Reader {
-        Reader NONE = reply -> {};
-
-        void read(Reply reply) throws InvalidProtocolBufferException;
-    }
 
     final int me;
     final List<ClientId> all;
     final Size size;
     final RandomStream random;
-    private final ArrayDeque<Reader> readers = new ArrayDeque<>();
+    private final ArrayDeque<Consumer<Reply>> readers = new ArrayDeque<>();
     private int asked;
 
     ServiceUser(int me, List<ClientId> all, Size size, RandomStream random) {
@@ -46,20 +39,14 @@ abstract class ServiceUser implements Actor {
         return asked == 0;
     }
 
-    final void ask(List<RequestedOperation> envelope, int service, ByteString command, Reader reader) {
-        envelope.add(new RequestedOperation(service, command));
+    final void ask(List<RequestedOperation> envelope, RequestedOperation operation, Consumer<Reply> reader) {
+        envelope.add(operation);
         readers.add(reader);
         asked++;
     }
 
     @Override
     public final void answered(List<Reply> replies) {
-        for (Reply reply : replies) {
-            try {
-                readers.remove().read(reply);
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("expected the service's reply, as f+1 replicas sent them", e);
-            }
-        }
+        replies.forEach(reply -> readers.remove().accept(reply));
     }
 }

@@ -1,6 +1,5 @@
 package org.kingcobra.workload;
 
-import java.io.Reader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +73,7 @@ final class Trader extends ServiceUser {
     private void turnOver(List<RequestedOperation> envelope) {
         Mint mint = new Mint(1, RESERVE_COINS, all.get(me));
         waits = true;
-        ask(envelope, NamedRequest.TAG, NamedRequest.payloadOf(mint), reply -> {
+        ask(envelope, RequestedOperation.of(mint), reply -> {
             waits = false;
             NamedRequest.answer(mint, reply).value().ifPresent(minted -> {
                 for (int i = 0; i < minted.count(); i++) {
@@ -85,7 +84,7 @@ final class Trader extends ServiceUser {
     }
 
     private void add(List<RequestedOperation> envelope, RequestedOperation command) {
-        ask(envelope, command.service(), command.payload(), waits ? this::readHoldings : Reader.NONE);
+        ask(envelope, command, waits ? this::readHoldings : reply -> {});
     }
 
     private RequestedOperation draw() {

@@ -13,7 +13,6 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceIndex;
@@ -140,29 +139,15 @@ public final class MapWorkload extends SingleServiceWorkload {
 
     @Override
     Actor actor(int client, Size size, RandomStream random) {
-        return new Actor() {
-            private int left = size.operations();
-
+        return new Actor.Script(size, random, number -> TextOperations.operation(words(random))) {
             @Override
-            public List<RequestedOperation> next() {
-                int count = left == 0 ? 0 : 1 + random.below(Math.min(size.together(), left));
-                left -= count;
-                return Stream.generate(() -> random.pick(VERBS) + " " + random.below(KEYS) + " " + random.below(32)
-                                + " " + random.below(200))
-                        .limit(count)
-                        .map(TextOperations::operation)
-                        .toList();
-            }
-
-            @Override
-            public void answered(List<Reply> replies) {
-                // Its requests do not depend on the replies.
-            }
-
-            @Override
-            public boolean isDone() {
-                return left == 0;
+            public boolean needsAnswers() {
+                return true; // A killed instance would drop writes, and leave the map smaller.
             }
         };
+    }
+
+    private static String words(RandomStream random) {
+        return random.pick(VERBS) + " " + random.below(KEYS) + " " + random.below(32) + " " + random.below(200);
     }
 }

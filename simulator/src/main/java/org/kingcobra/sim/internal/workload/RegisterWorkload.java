@@ -1,7 +1,6 @@
 package org.kingcobra.sim.internal.workload;
 
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -68,16 +67,14 @@ public final class RegisterWorkload extends SingleServiceWorkload {
     }
 
     /** Sends operations on registers. Half of its requests are fast reads. */
-    static final class RegisterActor implements Actor {
+    static final class RegisterActor extends Actor.Script {
         private static final int KEYS = 4;
         private static final int VALUES = 6;
 
-        private final Size size;
         private final RandomStream random;
-        private int asked;
 
         RegisterActor(Size size, RandomStream random) {
-            this.size = size;
+            super(size, random, number -> TextOperations.operation(words(random)));
             this.random = random;
         }
 
@@ -86,23 +83,12 @@ public final class RegisterWorkload extends SingleServiceWorkload {
             if (isDone() || random.below(2) == 0) {
                 return Optional.empty();
             }
-            asked++;
-            return Optional.of(TextOperations.operation("read " + key()));
+            skip();
+            return Optional.of(TextOperations.operation("read " + key(random)));
         }
 
-        @Override
-        public List<RequestedOperation> next() {
-            List<RequestedOperation> envelope = new ArrayList<>();
-            int count = isDone() ? 0 : 1 + random.below(Math.min(size.together(), size.operations() - asked));
-            while (envelope.size() < count) {
-                asked++;
-                envelope.add(TextOperations.operation(words()));
-            }
-            return envelope;
-        }
-
-        private String words() {
-            String key = key();
+        private static String words(RandomStream random) {
+            String key = key(random);
             return switch (random.below(4)) {
                 case 0, 1 -> "write " + key + " " + random.below(VALUES);
                 case 2 -> "swap " + key + " " + random.below(VALUES) + " " + random.below(VALUES);
@@ -110,18 +96,13 @@ public final class RegisterWorkload extends SingleServiceWorkload {
             };
         }
 
-        private String key() {
+        private static String key(RandomStream random) {
             return "k" + random.below(KEYS);
         }
 
         @Override
-        public void answered(List<Reply> replies) {
-            // Its requests do not depend on the replies.
-        }
-
-        @Override
-        public boolean isDone() {
-            return asked == size.operations();
+        public boolean needsAnswers() {
+            return true; // The check of linearizability compares them.
         }
     }
 

@@ -49,7 +49,7 @@ final class BackupChecks {
     private static final int ALTERATIONS = 2;
 
     /** {@link Hotfix#OF_ANSWERS} changes the answer to this query. */
-    private static final RequestedOperation STAMPS = FactoringRequestGenerator.named(new ListStamps());
+    private static final RequestedOperation STAMPS = RequestedOperation.of(new ListStamps());
 
     private final GroupDriver group;
     private final RandomStream random;

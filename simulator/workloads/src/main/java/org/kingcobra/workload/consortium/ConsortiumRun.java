@@ -345,11 +345,10 @@ final class ConsortiumRun implements AutoCloseable {
         // Each hotfix of the audit changes the outcome of one of these.
         group.call(
                 business.operator(group),
-                FactoringRequestGenerator.named(
-                        new Offer(Book.INVOICES, 0, 10, "bolt", "first", 1, "", false, Ending.SUCCEED)));
-        group.call(business.operator(group), FactoringRequestGenerator.named(new ListStamps()));
+                RequestedOperation.of(new Offer(Book.INVOICES, 0, 10, "bolt", "first", 1, "", false, Ending.SUCCEED)));
+        group.call(business.operator(group), RequestedOperation.of(new ListStamps()));
         if (random.below(8) == 0) {
-            RequestedOperation tooLarge = FactoringRequestGenerator.named(new Compute(0, Limits.RESULT_BYTES_MAX));
+            RequestedOperation tooLarge = RequestedOperation.of(new Compute(0, Limits.RESULT_BYTES_MAX));
             group.call(business.operator(group), tooLarge);
             group.awaitRest();
             oracle.checkRead(group.machines.get(0).state(), ClientId.AUTHORITY, tooLarge);
@@ -406,7 +405,7 @@ final class ConsortiumRun implements AutoCloseable {
         for (ScriptedReplica machine : affected) {
             Files.move(machine.history.folder(), away.resolve("of-" + machine.replicaId));
         }
-        group.call(business.operator(group), FactoringRequestGenerator.named(new ListStamps()));
+        group.call(business.operator(group), RequestedOperation.of(new ListStamps()));
         group.pass(TimeUnit.SECONDS.toMicros(1));
         InvariantViolationException.unless(
                 affected.stream().anyMatch(ScriptedReplica::isPaused),
@@ -468,7 +467,7 @@ final class ConsortiumRun implements AutoCloseable {
             mayRecover("a hand-over");
         }
         Optional<Path> earlier = random.below(6) == 0 ? Optional.of(histories().completeCopy()) : Optional.empty();
-        RelayChecks.relay(group, business.operator(group), FactoringRequestGenerator.named(new Summarize()));
+        RelayChecks.relay(group, business.operator(group), RequestedOperation.of(new Summarize()));
         PartyChanges.OldReplica fate =
                 random.below(2) == 0 ? PartyChanges.OldReplica.RUNS : random.pick(PartyChanges.OldReplica.class);
         int step = random.below(CHANGE_BATCHES);

@@ -23,6 +23,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
@@ -77,15 +78,14 @@ final class ErasureChecks {
                 removals.add(new PersonalDataService.Strike(id + SECRET));
             }
         }
-        group.order(List.of(
-                group.sign(business.operator(group), Lists.transform(writes, FactoringRequestGenerator::named))));
+        group.order(List.of(group.sign(business.operator(group), Lists.transform(writes, RequestedOperation::of))));
         new ProposalDriver(group, business).decide(AuthorityCommands.request(OLD_REQUEST.payload()));
         // The old id keeps its retention of a day, so the erasure must still remove its outcome.
         new ProposalDriver(group, business).decide(SettingChecks.idRetention(Duration.ofDays(10)));
         group.advanceClocks(TimeUnit.HOURS.toMicros(26));
         // This key may send nothing more, so that only the erasure makes the group forget its results.
         Identity remover = business.keyOf(group.random.pick(business.honestParties(group)));
-        group.order(List.of(group.sign(remover, Lists.transform(removals, FactoringRequestGenerator::named))));
+        group.order(List.of(group.sign(remover, Lists.transform(removals, RequestedOperation::of))));
         group.awaitRest();
         InvariantViolationException.unless(
                 group.machines.stream()
@@ -128,7 +128,7 @@ final class ErasureChecks {
                 ERASURE,
                 "an erasure changes the outcome of a young request id");
         InvariantViolationException.unless(
-                NamedRequest.answer(OLD_REQUEST, group.call(operator, FactoringRequestGenerator.named(OLD_REQUEST)))
+                NamedRequest.answer(OLD_REQUEST, group.call(operator, RequestedOperation.of(OLD_REQUEST)))
                         .is(IdempotencyStatus.ID_TOO_OLD),
                 ERASURE,
                 "a request with an erased outcome is not refused");

@@ -63,10 +63,6 @@ final class FactoringRequestGenerator {
         this.oracle = oracle;
     }
 
-    static RequestedOperation named(Object request) {
-        return new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(request));
-    }
-
     /** A handler prints the desk, so the model checks the order of its map. */
     private static Desk desk(int labels, String party) {
         return new Desk(
@@ -108,17 +104,17 @@ final class FactoringRequestGenerator {
         return switch (random.below(16)) {
             case 0, 1, 2, 3 -> sometimesBroken(new Show(book, invoice(book)));
             case 4, 5, 6 -> readEvents(party);
-            case 7 -> named(new Summarize());
+            case 7 -> RequestedOperation.of(new Summarize());
             case 8 ->
-                named(random.pick(List.of(
+                RequestedOperation.of(random.pick(List.of(
                         new ListStamps(), new Meddle(), new Vacate(0), new Compute(EnvelopeWork.CLIENT_STEPS_MAX, 0))));
-            default -> named(new Browse(selection(), 1 + random.below(NUMBERS)));
+            default -> RequestedOperation.of(new Browse(selection(), 1 + random.below(NUMBERS)));
         };
     }
 
     /** A command that takes as much storage or work as it can get. */
     RequestedOperation greedy(String party) {
-        return named(
+        return RequestedOperation.of(
                 switch (random.below(4)) {
                     case 0 -> new Compute(EnvelopeWork.CLIENT_STEPS_MAX - random.below(4) * 10_000L, 0);
                     case 1 -> new Compute(EnvelopeWork.CLIENT_STEPS_MAX / (2 + random.below(12)), 0);

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Batch;
@@ -292,7 +293,7 @@ final class Forger {
             ByteString signed = group.sign(
                             group.voters().get(0).key,
                             Limits.operationMax(sequence + 1),
-                            List.of(FactoringRequestGenerator.named(new Summarize())))
+                            List.of(RequestedOperation.of(new Summarize())))
                     .bytes();
             ByteString forged =
                     signed.substring(0, signed.size() - 1).concat(flipped(signed.substring(signed.size() - 1)));

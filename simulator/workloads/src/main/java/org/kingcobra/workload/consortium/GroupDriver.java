@@ -254,7 +254,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
 
     /** The answer to a request that the group must accept. */
     <R> R call(Identity key, Request<R> request) {
-        Reply reply = call(key, FactoringRequestGenerator.named(request));
+        Reply reply = call(key, RequestedOperation.of(request));
         InvariantViolationException.unless(reply.isDone(), CORRECT_REPLIES, "%s gets %s", request, reply);
         return NamedRequest.answer(request, reply).orThrow();
     }

@@ -171,7 +171,7 @@ final class PartyTraffic {
                 .limit(2)
                 .toList();
         return switch (random.below(open.isEmpty() ? 8 : 16)) {
-            case 0 -> FactoringRequestGenerator.named(generator.decree());
+            case 0 -> RequestedOperation.of(generator.decree());
             case 1 ->
                 ofAuthority(AuthorityCommands.request(NamedRequest.payloadOf(generator.decree()))
                         .withId("decree-" + random.below(6)));

@@ -107,7 +107,7 @@ final class PermitChecks {
         List<PersonalDataService.ShowKey> questions =
                 Lists.transform(keys, key -> new PersonalDataService.ShowKey(key.id()));
         Iterator<Reply> replies = group.callAll(
-                        business.operator(group), Lists.transform(questions, FactoringRequestGenerator::named))
+                        business.operator(group), Lists.transform(questions, RequestedOperation::of))
                 .iterator();
         for (PersonalDataService.ShowKey question : questions) {
             ClientId key = question.key();
@@ -133,7 +133,7 @@ final class PermitChecks {
         Iterator<PartyUsage> earlier = group.oracle.reference().partyUsage().iterator();
         List<Envelope> sent = keys.stream()
                 .distinct()
-                .map(key -> group.sign(key, List.of(FactoringRequestGenerator.named(new Summarize()))))
+                .map(key -> group.sign(key, List.of(RequestedOperation.of(new Summarize()))))
                 .toList();
         group.order(sent);
         for (PartyUsage usage : group.oracle.reference().partyUsage()) {

@@ -127,7 +127,7 @@ final class ResourceExhaustionAttack {
     }
 
     private Reply ticketOf(Identity clerk) {
-        return NamedRequest.answer(ticket(0), group.call(clerk, FactoringRequestGenerator.named(ticket(0))))
+        return NamedRequest.answer(ticket(0), group.call(clerk, RequestedOperation.of(ticket(0))))
                 .orThrow()
                 .reply();
     }
@@ -138,7 +138,7 @@ final class ResourceExhaustionAttack {
                         new ScarceResourceService.Notice(),
                         ticket(uses),
                         new ScarceResourceService.Keep("x".repeat(100)))
-                .map(FactoringRequestGenerator::named)
+                .map(RequestedOperation::of)
                 .toList();
     }
 
@@ -148,17 +148,16 @@ final class ResourceExhaustionAttack {
         for (Identity key : crowd) {
             List<RequestedOperation> operations = new ArrayList<>(useEach());
             if (flood.size() < 16) {
-                operations.add(FactoringRequestGenerator.named(
+                operations.add(RequestedOperation.of(
                         new ScarceResourceService.KeepLater(ScarceResourceService.CAPACITY_BYTES / 8)));
-                operations.add(FactoringRequestGenerator.named(
-                        new FactoringApi.Compute(EnvelopeWork.CLIENT_STEPS_MAX / 2, 0)));
+                operations.add(RequestedOperation.of(new FactoringApi.Compute(EnvelopeWork.CLIENT_STEPS_MAX / 2, 0)));
             }
             flood.add(group.sign(key, operations));
         }
         flood.add(group.sign(
                 keyOf(attacker),
                 IntStream.range(0, 300)
-                        .mapToObj(number -> FactoringRequestGenerator.named(
+                        .mapToObj(number -> RequestedOperation.of(
                                 new FactoringApi.Decree("junk " + number, FactoringApi.Ending.SUCCEED)))
                         .toList()));
         return flood;
@@ -167,8 +166,8 @@ final class ResourceExhaustionAttack {
     private void serveClerksBehind(List<Envelope> flood) {
         // Small envelopes would come first even if each key had a turn.
         List<RequestedOperation> operations = new ArrayList<>(useEach());
-        operations.add(FactoringRequestGenerator.named(
-                new ScarceResourceService.HoldingsOf("x".repeat(flood.isEmpty() ? 0 : 8_000))));
+        operations.add(
+                RequestedOperation.of(new ScarceResourceService.HoldingsOf("x".repeat(flood.isEmpty() ? 0 : 8_000))));
         List<Envelope> honest = clerks.values().stream()
                 .map(clerk -> group.sign(clerk, operations))
                 .toList();
@@ -229,7 +228,7 @@ final class ResourceExhaustionAttack {
         ScriptedReplica own = group.voterOf(attacker);
         ScriptedReplica victim = group.voterOf(group.random.pick(List.copyOf(clerks.keySet())));
         Optional<RequestedOperation> query =
-                Optional.of(FactoringRequestGenerator.named(new ScarceResourceService.HoldingsOf(attacker)));
+                Optional.of(RequestedOperation.of(new ScarceResourceService.HoldingsOf(attacker)));
         long next = group.oracle.reference().sequence() + 1;
         List<ReadResponse> answers = new ArrayList<>();
         int reads = 100;
@@ -263,7 +262,7 @@ final class ResourceExhaustionAttack {
     private void suspendUnderTheModels() {
         permit(attacker, crowd.subList(0, 1));
         List<RequestedOperation> operations = List.of(
-                FactoringRequestGenerator.named(new FactoringApi.Compute(1, 0)),
+                RequestedOperation.of(new FactoringApi.Compute(1, 0)),
                 business.ofAuthority(AuthorityCommands.permit(crowd.get(1).id())),
                 business.ofAuthority(AuthorityCommands.retract()));
         for (var change : List.of(AuthorityCommands.suspend(attacker), AuthorityCommands.liftSuspension(attacker))) {
@@ -305,8 +304,7 @@ final class ResourceExhaustionAttack {
                 ordered);
 
         decide(AuthorityCommands.liftSuspension(attacker));
-        Reply again = group.call(
-                crowd.get(KEYS - 1), FactoringRequestGenerator.named(new ScarceResourceService.NextTicket()));
+        Reply again = group.call(crowd.get(KEYS - 1), RequestedOperation.of(new ScarceResourceService.NextTicket()));
         InvariantViolationException.unless(
                 again.isDone() && holdingsOf(attacker).equals(held), PARTY_SHARES, "a suspension outlasts its lifting");
     }
@@ -320,8 +318,7 @@ final class ResourceExhaustionAttack {
 
     private ScarceResourceService.Holdings holdingsOf(String party) {
         ScarceResourceService.HoldingsOf query = new ScarceResourceService.HoldingsOf(party);
-        return NamedRequest.answer(
-                        query, group.call(clerks.values().iterator().next(), FactoringRequestGenerator.named(query)))
+        return NamedRequest.answer(query, group.call(clerks.values().iterator().next(), RequestedOperation.of(query)))
                 .orThrow();
     }
 
