@@ -2,12 +2,9 @@ package org.kingcobra.sim.internal.group;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.model.ClientId;
@@ -76,17 +73,12 @@ final class ByzantineCommandGenerator implements Observer {
     List<RequestedOperation> draw(Identity sender) {
         isWatching = true;
         List<RequestedOperation> operations = new ArrayList<>();
-        IntStream.range(0, group.replicaCount())
-                .mapToObj(replicaId -> group.replica(replicaId).executor())
-                .flatMap(Optional::stream)
-                .max(Comparator.comparingLong(BatchExecutor::sequence))
-                .ifPresent(executor -> {
-                    for (int i = random.below(COMMANDS_MAX); i >= 0; i--) {
-                        operations.add(new RequestedOperation(
-                                CoreCommands.TAG,
-                                generator.any(sender, executor).toByteString()));
-                    }
-                });
+        group.newestState(replicaId -> true).ifPresent(executor -> {
+            for (int i = random.below(COMMANDS_MAX); i >= 0; i--) {
+                operations.add(new RequestedOperation(
+                        CoreCommands.TAG, generator.any(sender, executor).toByteString()));
+            }
+        });
         return operations;
     }
 

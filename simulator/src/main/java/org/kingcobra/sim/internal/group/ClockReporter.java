@@ -4,12 +4,9 @@ import static org.kingcobra.sim.check.InvariantId.AGREED_TIME;
 
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
-import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.order.TimeFreshness;
 import org.kingcobra.bft.internal.replica.ClockSchedule;
 import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
@@ -134,9 +131,7 @@ final class ClockReporter {
     private void send(ReplicaNode node, long reading) {
         lastOperation = Math.max(
                 lastOperation + 1, node.executor().firstFreeOperation(identity().id()));
-        ByteString command = CoreCommands.clockReading(reading);
-        ByteString envelope = new EnvelopeSigner(group.identities().groupId(), identity())
-                .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
+        ByteString envelope = group.identities().sign(replicaId, lastOperation, CoreCommands.clockReading(reading));
         group.publish(new ClockSent(group.nowMicros(), replicaId, reading));
         group.broadcast(replicaId, new SimMessage.Request(envelope));
         group.publish(new RequestArrived(group.nowMicros(), replicaId, envelope));

@@ -14,12 +14,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchValidation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.governance.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -231,6 +234,17 @@ final class GroupIdentities {
     /** Checks envelopes. The result is the same for all replicas, so they share it. */
     CheckedEnvelopes envelopes() {
         return envelopes;
+    }
+
+    /** Decodes an envelope that must be valid. */
+    Envelope read(ByteString envelope) {
+        return envelopes.check(envelope).toOptional().orElseThrow();
+    }
+
+    /** A replica's envelope with one core command. */
+    ByteString sign(int replicaId, long operation, ByteString command) {
+        return new EnvelopeSigner(groupId(), replica(replicaId))
+                .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
     }
 
     /** The cached digest of an envelope. Invariants need it after every batch. */

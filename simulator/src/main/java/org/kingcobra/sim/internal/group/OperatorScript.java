@@ -1,15 +1,52 @@
 package org.kingcobra.sim.internal.group;
 
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * An operator's steps in a run. The run is not over before they are, and each of them must end in time
  * ({@code liveness}).
  */
-interface OperatorScript {
-    /** The thing that it waits for; empty when the script is done. */
-    Optional<String> awaited();
+abstract class OperatorScript implements Observer {
+    /** One step of the script. It is tried until it returns true. */
+    record Step(String what, Predicate<BatchExecutor> attempt) {}
+
+    final SimGroup group;
+    final ArrayDeque<Step> steps = new ArrayDeque<>();
 
     /** When a step last ended. */
-    long progressMicros();
+    long progressMicros;
+
+    OperatorScript(SimGroup group) {
+        this.group = group;
+    }
+
+    /** The thing that it waits for; empty when the script is done. */
+    Optional<String> awaited() {
+        return Optional.ofNullable(steps.peek()).map(Step::what);
+    }
+
+    /** Signs commands with a key of the authority, and shows the envelope to the checks. */
+    final Envelope sign(Identity key, long number, List<RequestedOperation> operations, BatchExecutor executor) {
+        Envelope envelope = group.identities()
+                .read(new EnvelopeSigner(group.identities().groupId(), key)
+                        .at(executor.agreedTimeMicros())
+                        .sign(number, number, operations));
+        group.publish(new Signed(group.nowMicros(), group.replicaCount(), envelope, /* honest= */ false));
+        return envelope;
+    }
+
+    final void send(Envelope envelope) {
+        group.broadcast(group.replicaCount(), new SimMessage.Request(envelope.bytes()));
+    }
 }

@@ -121,7 +121,7 @@ public final class ScriptedGroup {
     }
 
     public Envelope read(ByteString envelope) {
-        return group.identities().envelopes().check(envelope).toOptional().orElseThrow();
+        return group.identities().read(envelope);
     }
 
     /** Gives the envelopes to each replica in one turn, so that they compete for one batch. */

@@ -481,8 +481,7 @@ final class SimClient {
         if (effect instanceof ClientEffect.Send<Caller> send) {
             ByteString bytes = send.envelope();
             byzantine.remember(bytes);
-            Envelope envelope =
-                    group.identities().envelopes().check(bytes).toOptional().orElseThrow();
+            Envelope envelope = group.identities().read(bytes);
             if (envelope.deadlineMicros() < 0) {
                 group.reach(Mark.ENVELOPE_WITHDRAWN);
             }

@@ -6,9 +6,12 @@ import com.google.common.base.Throwables;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
@@ -266,6 +269,15 @@ final class SimGroup {
     /** The last sequence that any correct replica has ever executed. */
     long highestExecuted() {
         return highestExecuted;
+    }
+
+    /** The most advanced state among some replicas; empty if they are all down. */
+    Optional<BatchExecutor> newestState(IntPredicate isIncluded) {
+        return IntStream.range(0, replicaCount())
+                .filter(isIncluded)
+                .mapToObj(replicaId -> replica(replicaId).executor())
+                .flatMap(Optional::stream)
+                .max(Comparator.comparingLong(BatchExecutor::sequence));
     }
 
     @Override

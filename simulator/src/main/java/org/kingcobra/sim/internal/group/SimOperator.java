@@ -3,10 +3,8 @@ package org.kingcobra.sim.internal.group;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
-import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +19,6 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ClientPolicy;
@@ -29,12 +26,9 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Reported;
-import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 
@@ -44,32 +38,26 @@ import org.kingcobra.sim.report.Mark;
  * first restricts the clients, and in some it hands over to two of three keys. It uses its other verbs at random
  * moments.
  */
-final class SimOperator implements Observer, OperatorScript {
+final class SimOperator extends OperatorScript {
     private static final int POLLS_PER_TIMEOUT = 20;
     private static final int POLLS_PER_REPEAT = 5;
 
     /** The leader timeouts after which it corrects a wrong address. */
     private static final int TIMEOUTS_PER_MISTAKE = 8;
 
-    /** One step of the script. It is tried until it returns true. */
-    private record Step(String what, Predicate<BatchExecutor> attempt) {}
-
-    private final SimGroup group;
     private final RandomStream random;
     private final RandomStream mistakes;
     private final GroupSize first;
-    private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private final ArrayDeque<Runnable> changes = new ArrayDeque<>();
     private final Set<Integer> convicted = new TreeSet<>();
     private final Map<ClientId, Identity> holders = new TreeMap<>();
     private List<Envelope> sent = List.of();
     private long operation;
     private long polls;
-    private long progressMicros;
     private boolean isPolling;
 
     SimOperator(SimGroup group) {
-        this.group = group;
+        super(group);
         this.random = group.random("operator");
         this.mistakes = group.random("operator's mistakes");
         this.first = group.identities().genesis().size();
@@ -101,16 +89,8 @@ final class SimOperator implements Observer, OperatorScript {
     }
 
     @Override
-    public Optional<String> awaited() {
-        return isPolling
-                ? Optional.of(
-                        steps.isEmpty() ? "its next change" : steps.element().what())
-                : Optional.empty();
-    }
-
-    @Override
-    public long progressMicros() {
-        return progressMicros;
+    Optional<String> awaited() {
+        return isPolling ? Optional.of(super.awaited().orElse("its next change")) : Optional.empty();
     }
 
     @Override
@@ -133,11 +113,7 @@ final class SimOperator implements Observer, OperatorScript {
 
     private void poll() {
         polls++;
-        IntStream.range(0, group.replicaCount())
-                .filter(replicaId -> !group.isByzantine(replicaId))
-                .mapToObj(replicaId -> group.replica(replicaId).executor())
-                .flatMap(Optional::stream)
-                .max(Comparator.comparingLong(BatchExecutor::sequence))
+        group.newestState(replicaId -> !group.isByzantine(replicaId))
                 .filter(executor -> executor.sequence() >= group.highestExecuted())
                 .ifPresent(this::proceed);
         isPolling = !steps.isEmpty() || !changes.isEmpty();
@@ -236,7 +212,6 @@ final class SimOperator implements Observer, OperatorScript {
      * refused, so they are signed anew.
      */
     private void submit(List<AuthorityCommands.Command> commands, BatchExecutor executor) {
-        int node = group.replicaCount();
         if (sent.stream().allMatch(executor::isSpent)) {
             Configuration now = executor.configurations().newest();
             Authority authority = now.authority().orElseThrow();
@@ -249,18 +224,14 @@ final class SimOperator implements Observer, OperatorScript {
                     .limit(authority.threshold())
                     .map(key -> sign(requireNonNull(holders.get(key)), operations, executor))
                     .toList();
-            sent.forEach(envelope -> group.publish(new Signed(group.nowMicros(), node, envelope, false)));
         }
-        sent.forEach(envelope -> group.broadcast(node, new SimMessage.Request(envelope.bytes())));
+        sent.forEach(this::send);
     }
 
     private Envelope sign(Identity holder, List<RequestedOperation> operations, BatchExecutor executor) {
         long number = Math.max(operation + 1, executor.firstFreeOperation(holder.id()));
         operation = number + operations.size() - 1;
-        ByteString bytes = new EnvelopeSigner(group.identities().groupId(), holder)
-                .at(executor.agreedTimeMicros())
-                .sign(number, number, operations);
-        return group.identities().envelopes().check(bytes).toOptional().orElseThrow();
+        return sign(holder, number, operations, executor);
     }
 
     private List<Integer> freeIds() {

@@ -14,14 +14,11 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
@@ -655,9 +652,7 @@ final class SimReplica {
 
         @Override
         public void rejoin(ByteString command, long operation) {
-            ByteString envelope = new EnvelopeSigner(
-                            group.identities().groupId(), group.identities().replica(replicaId))
-                    .sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
+            ByteString envelope = group.identities().sign(replicaId, operation, command);
             if (isAlive()) {
                 group.broadcast(replicaId, new SimMessage.Request(envelope));
                 if (group.deployment().reconfigures() || group.isUpgraded() || takesPart()) {

@@ -159,7 +159,7 @@ public final class SimRun {
     private long finish(OperatorScript operator) {
         long boundMicros = deadlineMicros() - scenario.healAtMicros();
         while (operator.awaited().isPresent()
-                && group.nowMicros() < Math.max(scenario.healAtMicros(), operator.progressMicros()) + boundMicros) {
+                && group.nowMicros() < Math.max(scenario.healAtMicros(), operator.progressMicros) + boundMicros) {
             group.settle(group.nowMicros() + CONVERGED_EVERY_MICROS);
         }
         operator.awaited()

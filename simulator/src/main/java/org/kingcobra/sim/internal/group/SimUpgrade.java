@@ -3,27 +3,20 @@ package org.kingcobra.sim.internal.group;
 import static org.kingcobra.sim.check.InvariantId.VERSION_SWITCH;
 
 import com.google.protobuf.ByteString;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.SimEvent.VersionMissing;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
@@ -38,30 +31,24 @@ import org.kingcobra.sim.report.Mark;
  * <p>It checks {@code version-switch}: a service switches only if all correct voters have had the new release, or a
  * quorum and the authority has ordered it. A correct replica stops only for such a switch.
  */
-final class SimUpgrade implements Observer, OperatorScript {
+final class SimUpgrade extends OperatorScript {
     private static final int POLLS_PER_TIMEOUT = 4;
     private static final int POLLS_WITHOUT_BUDGET_MAX = 64;
     private static final int CLAIMED_VERSION_MAX = 3;
 
-    /** One step of the script. It is tried until it returns true. */
-    private record Step(String what, Predicate<BatchExecutor> attempt) {}
-
-    private final SimGroup group;
     private final RandomStream random;
     private final RuntimeSignals signals;
-    private final ArrayDeque<Step> steps = new ArrayDeque<>();
     private final BitSet everUpgraded = new BitSet();
     private final BitSet stopped = new BitSet();
     private final List<ServiceStatus> first;
     private long healAtMicros;
-    private long progressMicros;
     private long operation;
     private int pollsWithoutBudget;
     private boolean hasOrdered;
     private boolean hasSwitched;
 
     SimUpgrade(SimGroup group) {
-        this.group = group;
+        super(group);
         this.random = group.random("upgrade");
         this.signals = new RuntimeSignals(group);
         this.first = group.newExecutor(group.session().earlierMounts()).services();
@@ -159,16 +146,7 @@ final class SimUpgrade implements Observer, OperatorScript {
                         AuthorityCommands.upgrade(mount.tag(), mount.newestVersion())
                                 .in(executor.configurations().newest().number())))
                 .toList();
-        ByteString bytes = new EnvelopeSigner(group.identities().groupId(), authority)
-                .at(executor.agreedTimeMicros())
-                .sign(operation, operation, orders);
-        int node = group.replicaCount();
-        group.publish(new Signed(
-                group.nowMicros(),
-                node,
-                group.identities().envelopes().check(bytes).toOptional().orElseThrow(),
-                false));
-        group.broadcast(node, new SimMessage.Request(bytes));
+        send(sign(authority, operation, orders, executor));
     }
 
     private void pollLater() {
@@ -179,12 +157,7 @@ final class SimUpgrade implements Observer, OperatorScript {
     }
 
     private void poll() {
-        IntStream.range(0, group.replicaCount())
-                .filter(replicaId -> !group.isByzantine(replicaId))
-                .mapToObj(replicaId -> group.replica(replicaId).executor())
-                .flatMap(Optional::stream)
-                .max(Comparator.comparingLong(BatchExecutor::sequence))
-                .ifPresent(this::proceed);
+        group.newestState(replicaId -> !group.isByzantine(replicaId)).ifPresent(this::proceed);
         if (!steps.isEmpty()) {
             pollLater();
         }
@@ -213,12 +186,8 @@ final class SimUpgrade implements Observer, OperatorScript {
                 .toList();
         Identity key = group.identities().replica(replicaId);
         long number = executor.firstFreeOperation(key.id());
-        RequestedOperation announcement = new RequestedOperation(
-                CoreCommands.TAG, group.newExecutor(claimed).announcement());
-        group.broadcast(
-                replicaId,
-                new SimMessage.Request(new EnvelopeSigner(group.identities().groupId(), key)
-                        .sign(number, number, List.of(announcement))));
+        ByteString announcement = group.newExecutor(claimed).announcement();
+        group.broadcast(replicaId, new SimMessage.Request(group.identities().sign(replicaId, number, announcement)));
     }
 
     @Override
@@ -275,15 +244,5 @@ final class SimUpgrade implements Observer, OperatorScript {
                 .filter(replicaId -> !hasSwitched && !group.isByzantine(replicaId))
                 .forEach(replicaId -> group.violate(
                         VERSION_SWITCH, replicaId, "it has stopped for a version that never came into force"));
-    }
-
-    @Override
-    public Optional<String> awaited() {
-        return Optional.ofNullable(steps.peek()).map(Step::what);
-    }
-
-    @Override
-    public long progressMicros() {
-        return progressMicros;
     }
 }
