@@ -6,6 +6,7 @@ import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -18,20 +19,33 @@ import org.kingcobra.sim.scenario.Scenario;
  * It rejects the options that it would ignore, and has no events for an observer. An implementation is listed in
  * {@code META-INF/services}.
  */
-public interface StandaloneWorkload {
+public abstract class StandaloneWorkload {
     /** All that the class path has, by name. */
-    ImmutableMap<String, StandaloneWorkload> ALL = Maps.uniqueIndex(
+    public static final ImmutableMap<String, StandaloneWorkload> ALL = Maps.uniqueIndex(
             ServiceLoader.load(StandaloneWorkload.class, StandaloneWorkload.class.getClassLoader()),
             StandaloneWorkload::name);
 
-    static Optional<StandaloneWorkload> named(String name) {
+    private final String name;
+    private final int length;
+    private final String unit;
+    private final Set<ScenarioOption> supportedOptions;
+
+    /** Describes the workload, with the options that take effect in its runs. */
+    protected StandaloneWorkload(String name, int length, String unit, ScenarioOption... supportedOptions) {
+        this.name = name;
+        this.length = length;
+        this.unit = unit;
+        this.supportedOptions = Sets.immutableEnumSet(List.of(supportedOptions));
+    }
+
+    public static Optional<StandaloneWorkload> named(String name) {
         return Optional.ofNullable(ALL.get(name));
     }
 
     /** Those of the options that the workload of this name would ignore. A workload of the common group ignores none. */
-    static Set<ScenarioOption> ignoredBy(String name, Set<ScenarioOption> options) {
+    public static Set<ScenarioOption> ignoredBy(String name, Set<ScenarioOption> options) {
         return Sets.difference(
-                options, named(name).map(StandaloneWorkload::supportedOptions).orElse(options));
+                options, named(name).map(own -> own.supportedOptions).orElse(options));
     }
 
     /**
@@ -39,7 +53,7 @@ public interface StandaloneWorkload {
      *
      * @throws IllegalArgumentException if the workload of this name would ignore one of the options
      */
-    static void checkSupports(String name, Set<ScenarioOption> options) {
+    public static void checkSupports(String name, Set<ScenarioOption> options) {
         Set<ScenarioOption> ignored = ignoredBy(name, options);
         checkArgument(
                 ignored.isEmpty(),
@@ -48,25 +62,26 @@ public interface StandaloneWorkload {
                 Joiner.on(" and ").join(ignored));
     }
 
-    /** The options that take effect in its runs. */
-    default Set<ScenarioOption> supportedOptions() {
-        return Set.of();
-    }
-
     /** The name that replay strings and the command line use. */
-    String name();
+    public final String name() {
+        return name;
+    }
 
     /**
      * The default length of a run, in a unit of its own. A scenario holds it as the operations of one client, so it can
      * shrink.
      */
-    int length();
+    public final int length() {
+        return length;
+    }
 
     /** The plural noun for the things that {@link SimReport#events} counts. */
-    String unit();
+    public final String unit() {
+        return unit;
+    }
 
     /** Adds the generated faults to a scenario, if the workload takes a fault plan. */
-    default Scenario withFaults(Scenario scenario) {
+    public Scenario withFaults(Scenario scenario) {
         return scenario;
     }
 
@@ -75,8 +90,8 @@ public interface StandaloneWorkload {
      *
      * @throws IllegalArgumentException if a run would leave one out
      */
-    default void checkPlan(Scenario scenario) {}
+    public void checkPlan(Scenario scenario) {}
 
     /** Runs a scenario to its end, or to its first violation. */
-    SimReport run(Scenario scenario);
+    public abstract SimReport run(Scenario scenario);
 }

@@ -11,22 +11,11 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
 /** Random groups under {@link FolderAccidents}, one after the other. */
-public final class AccidentsWorkload implements StandaloneWorkload {
+public final class AccidentsWorkload extends StandaloneWorkload {
     public static final String NAME = "accidents";
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public int length() {
-        return 4;
-    }
-
-    @Override
-    public String unit() {
-        return "groups";
+    public AccidentsWorkload() {
+        super(NAME, 4, "groups");
     }
 
     @Override

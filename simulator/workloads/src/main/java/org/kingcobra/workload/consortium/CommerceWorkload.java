@@ -13,25 +13,14 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
 /** The {@link Commerce} of a consortium on one executor, which takes far more steps in a second. */
-public final class CommerceWorkload implements StandaloneWorkload {
+public final class CommerceWorkload extends StandaloneWorkload {
     public static final String NAME = "commerce";
 
     private static final List<String> PARTIES = List.of("acme", "bolt", "cedar", "delta");
     private static final String HOSTILE = "delta";
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public int length() {
-        return 400;
-    }
-
-    @Override
-    public String unit() {
-        return "commands";
+    public CommerceWorkload() {
+        super(NAME, 400, "commands");
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.kingcobra.workload.consortium;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
 import com.google.common.collect.FluentIterable;
@@ -11,11 +10,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.check.Violation;
@@ -32,27 +29,11 @@ import org.kingcobra.sim.scenario.Scenario;
  * replicas. Otherwise it has four, or seven in one run of six. Histories and backups are real files in a
  * temporary folder, because the shipped readers take paths.
  */
-public final class ConsortiumWorkload implements StandaloneWorkload {
+public final class ConsortiumWorkload extends StandaloneWorkload {
     public static final String NAME = "consortium";
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public Set<ScenarioOption> supportedOptions() {
-        return EnumSet.of(ScenarioOption.REPLICAS, ScenarioOption.FAULTS);
-    }
-
-    @Override
-    public int length() {
-        return 6;
-    }
-
-    @Override
-    public String unit() {
-        return "answers";
+    public ConsortiumWorkload() {
+        super(NAME, 6, "answers", ScenarioOption.REPLICAS, ScenarioOption.FAULTS);
     }
 
     private static int parties(Scenario scenario) {
@@ -122,13 +103,11 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
     private static SimReport runIn(Path folder, Scenario scenario) throws InterruptedException {
         SimReport.Marks marks = new SimReport.Marks();
         try (ConsortiumRun consortium = new ConsortiumRun(scenario, parties(scenario), folder, marks)) {
-            List<Violation> violations = firstViolation(consortium).stream()
-                    .map(violated -> new Violation(
-                            violated.invariant,
+            List<Violation> violations = failureOf(consortium).stream()
+                    .map(thrown -> InvariantViolationException.violationOf(
+                            thrown,
                             consortium.nowMicros(),
-                            Violation.NOWHERE,
                             consortium.oracle.reference().sequence(),
-                            String.valueOf(violated.getMessage()),
                             consortium.story))
                     .toList();
             return new SimReport(
@@ -144,19 +123,15 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
     }
 
     @SuppressWarnings("IllegalCatch") // A bug in the library may throw anything.
-    private static Optional<InvariantViolationException> firstViolation(ConsortiumRun consortium)
-            throws InterruptedException {
+    private static Optional<Throwable> failureOf(ConsortiumRun consortium) throws InterruptedException {
         try {
             consortium.live();
             return Optional.empty();
-        } catch (InvariantViolationException violated) {
-            return Optional.of(violated);
         } catch (IOException | MalformedStateException e) {
             return Optional.of(new InvariantViolationException(
                     TRUE_RECORDS, "a true history or backup cannot be written or read: " + e));
         } catch (RuntimeException | Invariants.BrokenInvariantError e) {
-            Stream.of(e.getStackTrace()).limit(8).forEach(frame -> consortium.story.add("  at " + frame));
-            return Optional.of(new InvariantViolationException(NO_LIBRARY_BUG, "library bug: " + e));
+            return Optional.of(e);
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.kingcobra.workload.consortium;
 
-import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
 
 import com.google.common.collect.Maps;
@@ -13,7 +12,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.OperationId;
@@ -28,7 +26,6 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
@@ -147,19 +144,9 @@ public final class SingleExecutorGroup implements GroupUnderTest {
         try {
             steps.run();
             return Optional.empty();
-        } catch (InvariantViolationException violated) {
-            return Optional.of(violation(violated.invariant, String.valueOf(violated.getMessage()), violated));
         } catch (RuntimeException | AssertionError | Invariants.BrokenInvariantError e) {
-            return Optional.of(violation(NO_LIBRARY_BUG, "library bug: " + e, e));
+            return Optional.of(InvariantViolationException.violationOf(
+                    e, harness.agreedTimeMicros(), harness.sequence(), List.of()));
         }
-    }
-
-    private Violation violation(InvariantId invariant, String what, Throwable cause) {
-        List<String> frames = Stream.of(cause.getStackTrace())
-                .limit(6)
-                .map(frame -> "at " + frame)
-                .toList();
-        return new Violation(
-                invariant, harness.agreedTimeMicros(), Violation.NOWHERE, harness.sequence(), what, frames);
     }
 }

@@ -7,24 +7,13 @@ import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.workload.consortium.SingleExecutorGroup;
 
 /** The ledger alone, with any request from any key and small limits. A model predicts each answer, hop and event. */
-public final class LedgerWorkload implements StandaloneWorkload {
+public final class LedgerWorkload extends StandaloneWorkload {
     public static final String NAME = "ledger";
 
     private static final int STEPS_PER_AUDIT = 64;
 
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public int length() {
-        return 600;
-    }
-
-    @Override
-    public String unit() {
-        return "commands";
+    public LedgerWorkload() {
+        super(NAME, 600, "commands");
     }
 
     @Override
