@@ -38,12 +38,11 @@ public interface Model {
     /** Is called when a replica's clock reading has advanced the agreed time, as a service is. */
     default void onTime(long agreedTimeMicros) {}
 
-    /** A state machine as its own model. Executed once and in order, it must reply as it does in the group. */
-    static Model of(StateMachine machine) {
-        return of(machine, (operation, thrown) -> {});
-    }
-
-    /** As {@link #of(StateMachine)}, and reports each operation at which the machine throws. */
+    /**
+     * A state machine as its own model. Executed once and in order, it must reply as it does in the group.
+     *
+     * @param thrown gets each operation at which the machine throws
+     */
     static Model of(StateMachine machine, BiConsumer<OperationId, Throwable> thrown) {
         return (service, command) -> Optional.of(answer(machine, command, thrown));
     }

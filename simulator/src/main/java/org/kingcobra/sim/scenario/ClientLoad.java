@@ -2,6 +2,8 @@ package org.kingcobra.sim.scenario;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.kingcobra.sim.workload.Size;
+
 /**
  * The load that the clients put on a group. The constructor throws an {@link IllegalArgumentException} for a value out
  * of range.
@@ -14,8 +16,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 public record ClientLoad(
         int clients, int operationsPerClient, int operationsPerEnvelope, long thinkMicros, int instances) {
     private static final int INSTANCES_MAX = 16;
-    private static final int CLIENTS_MAX = 100;
-    private static final int OPERATIONS_MAX = 1_000_000;
     private static final int OPERATIONS_PER_ENVELOPE_MAX = 1_000;
     private static final long THINK_MAX_MICROS = 3_600_000_000L;
 
@@ -26,12 +26,7 @@ public record ClientLoad(
      *     1,000 operations an envelope, 0 to 1 hour to think, and 1 to 16 instances
      */
     public ClientLoad {
-        checkArgument(clients >= 0 && clients <= CLIENTS_MAX, "expected 0 to %s clients, got %s", CLIENTS_MAX, clients);
-        checkArgument(
-                operationsPerClient >= 0 && operationsPerClient <= OPERATIONS_MAX,
-                "expected 0 to %s operations per client, got %s",
-                OPERATIONS_MAX,
-                operationsPerClient);
+        var unusedButChecked = new Size(clients, operationsPerClient, 1);
         checkArgument(
                 operationsPerEnvelope >= 1 && operationsPerEnvelope <= OPERATIONS_PER_ENVELOPE_MAX,
                 "expected 1 to %s operations per envelope, got %s",

@@ -118,10 +118,6 @@ final class BehaviorContext {
         }
     }
 
-    static List<Message> nothing() {
-        return List.of();
-    }
-
     /** A ring of the most recently seen values. */
     static final class Recent<T> {
         private final List<T> kept = new ArrayList<>();

@@ -53,7 +53,7 @@ final class Collusion implements Misbehavior {
                     .orElse(List.of(honest));
         }
         if (honest instanceof Message.Decided decided) {
-            return isOfTheOtherSide(decided.certificate(), to) ? BehaviorContext.nothing() : List.of(honest);
+            return isOfTheOtherSide(decided.certificate(), to) ? List.of() : List.of(honest);
         }
         if (honest instanceof Message.StopData stopData) {
             return List.of(new Message.StopData(concealment.shown(stopData.data(), to)));
@@ -96,9 +96,7 @@ final class Collusion implements Misbehavior {
     }
 
     private List<Message> voted(CollusionPlan.Split split, SignedKind kind, int to) {
-        return split.hears(to, kind)
-                ? List.of(context.cast(kind, split.slot(), split.digest(to)))
-                : BehaviorContext.nothing();
+        return split.hears(to, kind) ? List.of(context.cast(kind, split.slot(), split.digest(to))) : List.of();
     }
 
     /** Asks for another leader, often the next colluder, while only one correct replica holds the lock or decision. */
@@ -147,7 +145,7 @@ final class Collusion implements Misbehavior {
                 context.environment.after(
                         context.environment.settings().leaderTimeoutMicros() / 16, () -> choose(honest.slot()));
             }
-            return sync.map(List::of).orElse(BehaviorContext.nothing());
+            return sync.map(List::of).orElse(List.of());
         }
 
         /** Chooses empty STOPDATAs for the colluders, and the shortest ones of the other replicas. */

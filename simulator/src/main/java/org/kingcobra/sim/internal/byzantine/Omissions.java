@@ -23,7 +23,7 @@ final class Omissions {
 
         @Override
         public List<Message> instead(int to, Message honest) {
-            return victims.has(to) ? BehaviorContext.nothing() : List.of(honest);
+            return victims.has(to) ? List.of() : List.of(honest);
         }
 
         @Override
@@ -36,7 +36,7 @@ final class Omissions {
     static final class Silence implements Misbehavior {
         @Override
         public List<Message> instead(int to, Message honest) {
-            return BehaviorContext.nothing();
+            return List.of();
         }
 
         @Override
@@ -75,7 +75,7 @@ final class Omissions {
                     || honest instanceof Message.FoundBatch
                     || honest instanceof Message.Decided
                     || honest instanceof Message.StableCheckpoint;
-            return to == victim && helps ? BehaviorContext.nothing() : List.of(honest);
+            return to == victim && helps ? List.of() : List.of(honest);
         }
 
         @Override

@@ -46,12 +46,10 @@ final class ProposalFaults {
         public List<Message> instead(int to, Message honest) {
             if (honest instanceof Message.Propose propose && context.isOwn(propose.vote())) {
                 Slot slot = propose.vote().slot();
-                return isNeeded(to)
-                        ? List.of(context.propose(slot, proposal(slot, propose.batch())))
-                        : BehaviorContext.nothing();
+                return isNeeded(to) ? List.of(context.propose(slot, proposal(slot, propose.batch()))) : List.of();
             }
             if (honest instanceof Message.VoteMessage cast && context.isOwn(cast.vote()) && isKeptBack(cast.vote())) {
-                return BehaviorContext.nothing();
+                return List.of();
             }
             return honest instanceof Message.StopData stopData
                     ? List.of(new Message.StopData(shown(stopData.data())))
@@ -159,7 +157,7 @@ final class ProposalFaults {
         @Override
         public List<Message> instead(int to, Message honest) {
             boolean isLeading = honest instanceof Message.Propose || honest instanceof Message.Sync;
-            return isLeading ? BehaviorContext.nothing() : List.of(honest);
+            return isLeading ? List.of() : List.of(honest);
         }
     }
 
@@ -199,7 +197,7 @@ final class ProposalFaults {
         private List<Message> late(int to, Message message) {
             long almostTooLateMicros = context.environment.settings().leaderTimeoutMicros() * 9 / 10;
             context.environment.after(almostTooLateMicros, () -> context.environment.send(to, message));
-            return BehaviorContext.nothing();
+            return List.of();
         }
     }
 

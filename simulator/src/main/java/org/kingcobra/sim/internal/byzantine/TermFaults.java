@@ -33,9 +33,7 @@ final class TermFaults {
             } else if (honest instanceof Message.Stop) {
                 isOverdue = lastProposed.isPresent();
             }
-            return honest instanceof Message.Stop || honest instanceof Message.Suspect
-                    ? BehaviorContext.nothing()
-                    : List.of(honest);
+            return honest instanceof Message.Stop || honest instanceof Message.Suspect ? List.of() : List.of(honest);
         }
 
         @Override

@@ -303,7 +303,7 @@ final class TransferFaults {
             boolean decides =
                     honest instanceof Message.VoteMessage cast && cast.vote().kind() == SignedKind.ACCEPT;
             if (decides && late.has(to)) {
-                return BehaviorContext.nothing();
+                return List.of();
             }
             return honest instanceof Message.Status status
                     ? List.of(context.onceIn(2) ? old(status) : ahead(status))

@@ -12,6 +12,7 @@ import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -24,6 +25,7 @@ import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
@@ -84,10 +86,9 @@ final class ConvictionCheck implements Check {
 
     /** The leaders of honest replicas must follow the membership's list of skipped voters. */
     private void onSent(long atMicros, int replicaId, Message message) {
-        Optional<Vote> proposal = message instanceof Message.Propose whole
-                ? Optional.of(whole.vote())
-                : message instanceof Message.ProposeDigests digests ? Optional.of(digests.vote()) : Optional.empty();
-        proposal.filter(vote -> vote.replica() == replicaId && context.isHonest(replicaId))
+        Votes.in(message)
+                .filter(vote -> vote.kind() == SignedKind.PROPOSE)
+                .filter(vote -> vote.replica() == replicaId && context.isHonest(replicaId))
                 .map(Vote::slot)
                 .filter(slot ->
                         !context.view().skipped(slot.membership()).isEmpty() && context.leader(slot) != replicaId)

@@ -94,9 +94,7 @@ public interface Keys extends SignatureCheck {
         @Override
         public boolean verify(ClientId signer, ByteString message, ByteString signature) {
             Long secret = secrets.get(signer);
-            return secret != null
-                    && signature.size() == SIGNATURE_BYTES
-                    && isSignature(signature, secret, condensed(message));
+            return secret != null && signature.equals(signature(secret, condensed(message)));
         }
 
         /** Most messages are digests already. The length keeps any other message apart from its own digest. */
@@ -104,24 +102,6 @@ public interface Keys extends SignatureCheck {
             return message.size() == Digest.BYTES
                     ? new Digest(message)
                     : Digest.hasher().addSized(message).digest();
-        }
-
-        private static boolean isSignature(ByteString signature, long secret, Digest digest) {
-            ByteBuffer said = signature.asReadOnlyByteBuffer();
-            ByteBuffer words = digest.bytes().asReadOnlyByteBuffer();
-            long mixed = secret;
-            while (words.hasRemaining()) {
-                mixed = mix(mixed ^ words.getLong());
-                if (said.getLong() != mixed) {
-                    return false;
-                }
-            }
-            while (said.hasRemaining()) {
-                if (said.getLong() != 0) {
-                    return false;
-                }
-            }
-            return true;
         }
 
         private static ByteString signature(long secret, Digest digest) {

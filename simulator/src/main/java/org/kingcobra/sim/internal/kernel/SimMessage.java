@@ -40,8 +40,10 @@ public sealed interface SimMessage {
                                 || (areTrusted && ordering.message() instanceof Message.VoteMessage))));
     }
 
-    /** Decodes a message of this kind. */
-    Optional<SimMessage> read(ByteString bytes);
+    /** Decodes a corrupted message of this kind. By default the link drops it. */
+    default Optional<SimMessage> read(ByteString bytes) {
+        return Optional.empty();
+    }
 
     /** A message of the ordering protocol. */
     record Ordering(Message message) implements SimMessage {
@@ -83,11 +85,6 @@ public sealed interface SimMessage {
         public ByteString bytes() {
             return reply.toByteString();
         }
-
-        @Override
-        public Optional<SimMessage> read(ByteString changed) {
-            return Optional.empty();
-        }
     }
 
     /** To a client: the leader of the regency that the replica has installed. The link drops a corrupted one. */
@@ -95,11 +92,6 @@ public sealed interface SimMessage {
         @Override
         public ByteString bytes() {
             return ByteString.copyFrom(Longs.toByteArray(hint.regency()));
-        }
-
-        @Override
-        public Optional<SimMessage> read(ByteString changed) {
-            return Optional.empty();
         }
     }
 
@@ -116,11 +108,6 @@ public sealed interface SimMessage {
         public ByteString bytes() {
             return operation.map(RequestedOperation::payload).orElse(ByteString.EMPTY);
         }
-
-        @Override
-        public Optional<SimMessage> read(ByteString changed) {
-            return Optional.empty();
-        }
     }
 
     /** To a client: the replica's pool has refused its envelope. The link drops a corrupted one. */
@@ -128,11 +115,6 @@ public sealed interface SimMessage {
         @Override
         public ByteString bytes() {
             return busy.client().client().key();
-        }
-
-        @Override
-        public Optional<SimMessage> read(ByteString changed) {
-            return Optional.empty();
         }
     }
 
@@ -142,11 +124,6 @@ public sealed interface SimMessage {
         public ByteString bytes() {
             return notice.envelope().sender().client().key();
         }
-
-        @Override
-        public Optional<SimMessage> read(ByteString changed) {
-            return Optional.empty();
-        }
     }
 
     /** To a client: the response to a fast read. */
@@ -154,11 +131,6 @@ public sealed interface SimMessage {
         @Override
         public ByteString bytes() {
             return answer.result().orElse(ByteString.EMPTY);
-        }
-
-        @Override
-        public Optional<SimMessage> read(ByteString changed) {
-            return Optional.empty();
         }
     }
 }
