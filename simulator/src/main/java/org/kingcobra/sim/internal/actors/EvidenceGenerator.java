@@ -26,10 +26,10 @@ import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.internal.kernel.DelegatingIdentity;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Generates accusations. Half of them hold a real proof against the signer, and the others have one flaw. */
@@ -101,7 +101,9 @@ final class EvidenceGenerator {
                         voter,
                         slot,
                         flawAt(flaw, ForgeryFlaw.values()),
-                        new EnvelopeSigner(keys.group(), onceIn(4) ? signer : posingAs(material.key(chain), signer)));
+                        new EnvelopeSigner(
+                                keys.group(),
+                                onceIn(4) ? signer : new DelegatingIdentity(material.key(chain), signer::sign)));
             case 1 -> hiddenLock(voter, slot, flawAt(flaw, LockFlaw.values()));
             default -> equivocation(voter, slot, flawAt(flaw, EquivocationFlaw.values()));
         };
@@ -222,20 +224,6 @@ final class EvidenceGenerator {
                 : flaw == ForgeryFlaw.UNSIGNED ? unsigned(own, voter) : own;
         return new Evidence.ForgedEnvelope(
                 proposal, batch, flaw == ForgeryFlaw.OTHER_ENVELOPE ? 1 + random.below(2) : 0);
-    }
-
-    private static Identity posingAs(ClientId victim, Identity signer) {
-        return new Identity() {
-            @Override
-            public ClientId id() {
-                return victim;
-            }
-
-            @Override
-            public ByteString sign(ByteString message) {
-                return signer.sign(message);
-            }
-        };
     }
 
     private SignedReply reply(Identity signer, Membership keys, BatchExecutor group) {

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
+import org.kingcobra.sim.internal.kernel.BitFlips;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -105,11 +106,9 @@ final class MessageMutation {
     }
 
     private ByteString bytes(ByteString value) {
-        byte[] changed = value.toByteArray();
-        if (changed.length == 0 || (!isSmall && random.below(3) == 0)) {
+        if (value.isEmpty() || (!isSmall && random.below(3) == 0)) {
             return ByteString.copyFrom(new byte[random.below(100)]);
         }
-        changed[random.below(changed.length)] ^= (byte) (1 << random.below(Byte.SIZE));
-        return ByteString.copyFrom(changed);
+        return BitFlips.flipOne(value, random);
     }
 }

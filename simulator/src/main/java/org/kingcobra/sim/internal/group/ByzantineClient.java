@@ -17,6 +17,7 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.sim.check.SimEvent.ClientMisbehaved;
 import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.internal.kernel.DelegatingIdentity;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -121,17 +122,7 @@ final class ByzantineClient {
     /** An envelope in the name of a replica, signed with the client's own key. */
     private ByteString forged(long number, List<RequestedOperation> operations) {
         ClientId victim = random().pick(group.identities().genesis().replicas());
-        Identity posing = new Identity() {
-            @Override
-            public ClientId id() {
-                return victim;
-            }
-
-            @Override
-            public ByteString sign(ByteString message) {
-                return role.identity().sign(message);
-            }
-        };
+        Identity posing = new DelegatingIdentity(victim, role.identity()::sign);
         return new EnvelopeSigner(group.identities().genesis().groupId(), posing).sign(number, number, operations);
     }
 

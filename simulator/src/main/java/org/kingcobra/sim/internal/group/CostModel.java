@@ -11,10 +11,10 @@ import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.sim.internal.kernel.DelegatingIdentity;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
@@ -55,18 +55,10 @@ final class CostModel {
 
     /** The same key, whose signatures have their price. */
     Identity metered(Identity key) {
-        return new Identity() {
-            @Override
-            public ClientId id() {
-                return key.id();
-            }
-
-            @Override
-            public ByteString sign(ByteString message) {
-                nanos.accept(SIGN_NANOS);
-                return key.sign(message);
-            }
-        };
+        return new DelegatingIdentity(key.id(), message -> {
+            nanos.accept(SIGN_NANOS);
+            return key.sign(message);
+        });
     }
 
     void sent(SimMessage message) {

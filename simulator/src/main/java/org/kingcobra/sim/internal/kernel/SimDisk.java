@@ -467,10 +467,11 @@ public final class SimDisk implements Storage {
                 written.keySet().stream().filter(file -> !read(file).isEmpty()).toList();
         if (!files.isEmpty()) {
             String file = random.pick(files);
-            written.put(file, Writes.of(flipped(read(file))));
+            written.put(file, Writes.of(BitFlips.flipOne(read(file), random)));
         }
         if (!tiles.isEmpty()) {
-            tiles.computeIfPresent(random.pick(List.copyOf(tiles.keySet())), (file, bytes) -> flipped(bytes));
+            tiles.computeIfPresent(
+                    random.pick(List.copyOf(tiles.keySet())), (file, bytes) -> BitFlips.flipOne(bytes, random));
         }
         settle(written);
     }
@@ -496,19 +497,13 @@ public final class SimDisk implements Storage {
             boolean isHit = named != null
                     && !write.last.isEmpty()
                     && Digest.of(named.last).equals(page);
-            pieces.push(isHit ? flipped(write.last) : write.last);
+            pieces.push(isHit ? BitFlips.flipOne(write.last, random) : write.last);
         }
         Writes after = Writes.of(pieces.pop());
         for (ByteString piece : pieces) {
             after = new Writes(after, piece, after.size + piece.size());
         }
         return after;
-    }
-
-    private ByteString flipped(ByteString file) {
-        byte[] bytes = file.toByteArray();
-        bytes[random.below(bytes.length)] ^= (byte) (1 << random.below(Byte.SIZE));
-        return ByteString.copyFrom(bytes);
     }
 
     /** The process dies, and each file loses the end of its data, although the sync was confirmed. */

@@ -24,11 +24,7 @@ public sealed interface SimMessage {
 
     /** The message after one bit has flipped; empty if it can no longer be decoded. */
     default Optional<SimMessage> corrupted(RandomStream random) {
-        byte[] changed = bytes().toByteArray();
-        if (changed.length > 0) {
-            changed[random.below(changed.length)] ^= (byte) (1 << random.below(Byte.SIZE));
-        }
-        return read(ByteString.copyFrom(changed));
+        return read(BitFlips.flipOne(bytes(), random));
     }
 
     /** A changed SUSPECT is lost, as under TLS. So is a changed vote where replicas trust their links. Any other arrives. */

@@ -23,6 +23,7 @@ import org.kingcobra.bft.internal.wire.LinkHistory;
 import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -109,12 +110,9 @@ final class ByzantineStartup {
 
     private static Optional<Slot> proposal(StartFrame frame) {
         Message message = MessageCodec.decode(frame.payload()).orElseThrow();
-        if (message instanceof Message.Propose propose) {
-            return Optional.of(propose.vote().slot());
-        }
-        return message instanceof Message.ProposeDigests propose
-                ? Optional.of(propose.vote().slot())
-                : Optional.empty();
+        return Votes.in(message)
+                .filter(vote -> vote.kind() == SignedKind.PROPOSE)
+                .map(Vote::slot);
     }
 
     /** The frames of one tick of a link. The last may be the true announcement, so that the peer orders with the sender. */

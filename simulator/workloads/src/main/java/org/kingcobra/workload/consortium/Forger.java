@@ -43,6 +43,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.sim.internal.group.ScriptedReplica;
+import org.kingcobra.sim.internal.kernel.BitFlips;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
@@ -212,9 +213,7 @@ final class Forger {
     }
 
     ByteString flipped(ByteString bytes) {
-        byte[] changed = bytes.isEmpty() ? new byte[1] : bytes.toByteArray();
-        changed[random.below(changed.length)] ^= (byte) (1 << random.below(Byte.SIZE));
-        return ByteString.copyFrom(changed);
+        return BitFlips.flipOne(bytes.isEmpty() ? ByteString.copyFrom(new byte[1]) : bytes, random);
     }
 
     CompletableFuture<BackupResponse> backupResponse(BackupRequest request, BackupResponse.Builder response) {
