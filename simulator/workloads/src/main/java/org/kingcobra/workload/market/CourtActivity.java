@@ -3,7 +3,6 @@ package org.kingcobra.workload.market;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.court.CourtCase;
@@ -18,7 +17,6 @@ import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
 /**
@@ -26,24 +24,19 @@ import org.kingcobra.workload.market.Participant.Role;
  * sometimes in case that event was lost. A corrupt arbiter votes wrongly, and tries to reveal a vote that it has not sealed.
  * Members also complain about each other at the {@link DisputingService}.
  */
-final class CourtActivity implements Activity {
+final class CourtActivity extends Activity {
     private static final int ONE_IN_POLLS = 8;
     private static final long BOND = 12;
     private static final int ONE_IN_CITATIONS = 16;
     private static final int ONE_IN_COMPLAINTS = 12;
 
-    private final Role role;
-    private final Client client;
-    private final RandomStream random;
     private final Arbiter arbiter;
     private final Litigant litigant;
     private boolean isDue;
     private boolean isStepping;
 
     CourtActivity(Role role, Client client, RandomStream random) {
-        this.role = role;
-        this.client = client;
-        this.random = random;
+        super(role, client, random);
         arbiter = new Arbiter(client, role.signer(), this::judge);
         litigant = new Litigant(client, role.signer(), new Litigant.Policy() {
             @Override
@@ -53,7 +46,7 @@ final class CourtActivity implements Activity {
         });
         client.on(TurnDue.class, CourtCommands.subject(role.id()), due -> {
             if (role.isCorruptArbiter()) {
-                role.expect(client.submit(new RevealVote(due.caseNumber(), Vote.UPHOLD, Digest.ZERO)));
+                send(new RevealVote(due.caseNumber(), Vote.UPHOLD, Digest.ZERO));
             }
             takeTurns();
         });
@@ -77,19 +70,17 @@ final class CourtActivity implements Activity {
 
     /** The roll makes every client a member, and its bond covers the first warranties. */
     @Override
-    public void go() {
-        role.once(
-                "bond",
-                () -> client.submit(new Join("member", Optional.of(BOND))).thenApply(Answer::isDone));
+    void go() {
+        once("bond", () -> new Join("member", Optional.of(BOND)));
         if (random.below(ONE_IN_POLLS) == 0) {
             takeTurns();
         }
         if (random.below(role.isCheat() ? 4 : ONE_IN_CITATIONS) == 0) {
-            role.expect(client.submit(new Cite(role.other(random), 1)));
+            send(new Cite(role.other(random), 1));
         }
         if (random.below(ONE_IN_COMPLAINTS) == 0) {
             ByteString work = random.below(2) == 0 ? TradeActivity.GOOD : ByteString.EMPTY;
-            role.expect(client.submit(new DisputingService.Complain(role.other(random), work)));
+            send(new DisputingService.Complain(role.other(random), work));
         }
     }
 

@@ -7,7 +7,6 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
-import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
 /**
@@ -54,18 +53,21 @@ public final class CourtWorkload extends ActivityWorkload {
         CourtActivity judging = new CourtActivity(role, client, random);
         TradeActivity trading = new TradeActivity(role, client, random, paying, Optional.of(judging));
         SlipActivity promising = new SlipActivity(role, client, random, paying);
-        return ImmutableList.of(() -> {
-            paying.mintOnce();
-            if (judging.isStepping()) {
-                trading.deliver();
-                return;
-            }
-            judging.go();
-            trading.go();
-            if (role.isCheat()
-                    ? random.below(ONE_IN_CHEATS) == 0
-                    : !role.mail(role.id()).slips().isEmpty()) {
-                promising.go();
+        return ImmutableList.of(new Activity(role, client, random) {
+            @Override
+            void go() {
+                paying.mintOnce();
+                if (judging.isStepping()) {
+                    trading.deliver();
+                    return;
+                }
+                judging.go();
+                trading.go();
+                if (role.isCheat()
+                        ? random.below(ONE_IN_CHEATS) == 0
+                        : !role.mail(role.id()).slips().isEmpty()) {
+                    promising.go();
+                }
             }
         });
     }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientMemory;
 import org.kingcobra.bft.RequestedOperation;
@@ -33,16 +32,9 @@ import org.kingcobra.sim.workload.Size;
  */
 final class Participant extends ClientProgram {
     private static final int ONE_IN_CRASHES = 12;
-    private static final int ATTEMPTS_MAX = 64;
     private static final int ROLES = 4;
     /** The cheat, two victims, and the first client, which all others need. */
     private static final int CLIENTS_WITH_A_CHEAT = 4;
-
-    /** One kind of activity, which uses one of the client classes. */
-    interface Activity {
-        /** Takes the next step, if there is one now. */
-        void go();
-    }
 
     /** Creates the activities of a starting program. Each step randomly selects some of them. */
     interface Activities {
@@ -125,15 +117,6 @@ final class Participant extends ClientProgram {
         /** Randomly selects another participant. */
         ClientId other(RandomStream random) {
             return all().get((me + 1 + random.below(all().size() - 1)) % all().size());
-        }
-
-        /** Sends a one-time setup command, and repeats it a few times while it is refused or unanswered. */
-        void once(String what, Supplier<CompletableFuture<Boolean>> request) {
-            int asked = setupAttempts.merge(what, 1, Integer::sum);
-            if (asked <= ATTEMPTS_MAX && Integer.bitCount(asked) == 1) {
-                expect(request.get()
-                        .thenAccept(isDone -> setupAttempts.merge(what, isDone ? ATTEMPTS_MAX : 0, Integer::sum)));
-            }
         }
 
         /**

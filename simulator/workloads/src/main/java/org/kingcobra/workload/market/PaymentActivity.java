@@ -12,11 +12,10 @@ import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.Money;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
 /** Payments, and escrows that are released, refunded or run out. */
-final class PaymentActivity implements Activity {
+final class PaymentActivity extends Activity {
     /** The only denomination, so that any coin pays for anything. */
     static final long VALUE = 1;
 
@@ -24,16 +23,13 @@ final class PaymentActivity implements Activity {
     private static final int READINGS_MAX = 4;
     private static final int KINDS = 12;
 
-    private final Role role;
-    private final RandomStream random;
     private final MacClient wallet;
     private final List<MacCoin> hand = new ArrayList<>();
     private final ArrayDeque<EscrowId> held = new ArrayDeque<>();
     private boolean isQuerying;
 
     PaymentActivity(Role role, Client client, RandomStream random) {
-        this.role = role;
-        this.random = random;
+        super(role, client, random);
         this.wallet = new MacClient(client);
         role.expect(wallet.settle());
     }
@@ -41,21 +37,16 @@ final class PaymentActivity implements Activity {
     /** The mint gives every client its first coins. */
     void mintOnce() {
         if (role.isFounder()) {
-            role.all()
-                    .forEach(one -> role.once(
-                            "coins for " + one,
-                            () -> wallet.client()
-                                    .submit(new Mint(VALUE, COINS_EACH, one))
-                                    .thenApply(answer -> answer.isDone())));
+            role.all().forEach(one -> once("coins for " + one, () -> new Mint(VALUE, COINS_EACH, one)));
         }
     }
 
     @Override
-    public void go() {
+    void go() {
         mintOnce();
         if (role.isFounder()) {
             if (random.below(KINDS) < role.all().size()) { // It mints as many coins as the others retire.
-                role.expect(wallet.client().submit(new Mint(VALUE, 1, random.pick(role.all()))));
+                send(new Mint(VALUE, 1, random.pick(role.all())));
             }
         }
         switch (random.below(KINDS)) {
@@ -64,12 +55,10 @@ final class PaymentActivity implements Activity {
                         role.expect(coin.move(receiver()).thenAccept(moves -> hand.addAll(moves.inHand()))));
             case 3 -> payTwice();
             case 4, 5, 6 -> take().ifPresent(this::hold);
-            case 7, 8 ->
-                Optional.ofNullable(held.poll())
-                        .ifPresent(escrow -> role.expect(wallet.client().submit(new Money.Release(escrow))));
+            case 7, 8 -> Optional.ofNullable(held.poll()).ifPresent(escrow -> send(new Money.Release(escrow)));
             case 9 ->
                 Optional.ofNullable(role.mail(role.id()).escrows().poll())
-                        .ifPresent(escrow -> role.expect(wallet.client().submit(new Money.Refund(escrow))));
+                        .ifPresent(escrow -> send(new Money.Refund(escrow)));
             case 10 -> take().ifPresent(coin -> role.expect(coin.retire()));
             default -> look();
         }

@@ -9,34 +9,28 @@ import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
 /** Readings that a sensor signs to one receiver, which compares them with the order. A cheat signs another value. */
-final class ReadingActivity implements Activity {
+final class ReadingActivity extends Activity {
     /** A reading that the group has ordered. */
     record Standing(FusionConfig config, Reading reading) {}
 
-    private final Role role;
-    private final RandomStream random;
-    private final Client client;
     private final ArrayDeque<Standing> standing;
 
     /** @param standing receives this sensor's readings when the group has ordered them */
     ReadingActivity(Role role, Client client, RandomStream random, ArrayDeque<Standing> standing) {
-        this.role = role;
-        this.random = random;
-        this.client = client;
+        super(role, client, random);
         this.standing = standing;
     }
 
     @Override
-    public void go() {
+    void go() {
         if (random.below(2) == 0) {
             Optional.ofNullable(standing.poll()).ifPresent(this::tell);
         } else {
             Optional.ofNullable(role.mail(role.id()).readings().poll())
-                    .ifPresent(reading -> role.expect(client.submit(new ShowReading(reading))));
+                    .ifPresent(reading -> send(new ShowReading(reading)));
         }
     }
 

@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
@@ -18,19 +17,15 @@ import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 import org.kingcobra.workload.market.ReadingActivity.Standing;
 
 /** Sensors of one quantity, whose owner changes the rules while readings are on their way. */
-final class SensorActivity implements Activity {
+final class SensorActivity extends Activity {
     static final String CHANNEL = "room";
     private static final long RANGE = 10_000;
     private static final int WIDTH_MAX = 100;
 
-    private final Role role;
-    private final RandomStream random;
-    private final Client client;
     private final ArrayDeque<Standing> standing;
     private Optional<FusionConfig> config = Optional.empty();
     /** The last round that this run of the program has measured. */
@@ -38,18 +33,14 @@ final class SensorActivity implements Activity {
 
     /** @param standing receives the readings that the group has ordered */
     SensorActivity(Role role, Client client, RandomStream random, ArrayDeque<Standing> standing) {
-        this.role = role;
-        this.random = random;
-        this.client = client;
+        super(role, client, random);
         this.standing = standing;
     }
 
     @Override
-    public void go() {
+    void go() {
         if (role.isFounder()) {
-            role.once(
-                    "channel",
-                    () -> client.submit(new CreateChannel(CHANNEL, rules())).thenApply(Answer::isDone));
+            once("channel", () -> new CreateChannel(CHANNEL, rules()));
         }
         if (config.isEmpty() || random.below(8) == 0) {
             role.expect(client.submit(new GetChannel(CHANNEL)).thenAccept(answer -> config = answer.value()));

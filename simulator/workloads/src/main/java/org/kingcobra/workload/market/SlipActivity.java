@@ -10,7 +10,6 @@ import org.kingcobra.mac.MacCoin;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
 /**
@@ -18,25 +17,22 @@ import org.kingcobra.workload.market.Participant.Role;
  * the slip is signed, handed over and redeemed, perhaps late or twice. A cheat reserves nothing and promises one coin
  * to everybody.
  */
-final class SlipActivity implements Activity {
+final class SlipActivity extends Activity {
     private static final int READINGS_MAX = 4;
 
-    private final Role role;
-    private final RandomStream random;
     private final MacClient wallet;
     private final PaymentActivity paying;
     private final ArrayDeque<BlankSlip> blank = new ArrayDeque<>();
     private final ArrayDeque<PaymentSlip> signed = new ArrayDeque<>();
 
     SlipActivity(Role role, Client client, RandomStream random, PaymentActivity paying) {
-        this.role = role;
-        this.random = random;
+        super(role, client, random);
         this.wallet = new MacClient(client);
         this.paying = paying;
     }
 
     @Override
-    public void go() {
+    void go() {
         ArrayDeque<PaymentSlip> received = role.mail(role.id()).slips();
         if (!signed.isEmpty()) {
             handOver(signed.remove());

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
@@ -25,14 +24,13 @@ import org.kingcobra.market.ServiceRequest.RequestState;
 import org.kingcobra.market.TypeId;
 import org.kingcobra.market.TypeTerms;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
 
 /**
  * Offers and requests. Most are answered, and the others are declined or expire. If the goods have a dispute window, buyers
  * dispute poor goods and expiries. They accept good ones, or let the window end.
  */
-final class TradeActivity implements Activity {
+final class TradeActivity extends Activity {
     static final ByteString GOOD = ByteString.copyFromUtf8("good");
 
     /** With so few honest defects, three bad trades in a row raise an alarm. A short run then reaches one. */
@@ -46,9 +44,6 @@ final class TradeActivity implements Activity {
     /** A buyer remembers a purchase until it has looked it up. */
     private static final int PURCHASES_AT_ONCE = 2;
 
-    private final Role role;
-    private final RandomStream random;
-    private final Client client;
     private final MarketClient market;
     private final Optional<CourtActivity> court;
     private final PaymentActivity paying;
@@ -59,10 +54,8 @@ final class TradeActivity implements Activity {
     /** @param court present if the goods have a dispute window */
     TradeActivity(
             Role role, Client client, RandomStream random, PaymentActivity paying, Optional<CourtActivity> court) {
-        this.client = client;
+        super(role, client, random);
         this.court = court;
-        this.role = role;
-        this.random = random;
         this.market = new MarketClient(client);
         this.paying = paying;
         this.ids = MessageIds.of(role.id(), -1, () -> role.calendar().nowMicros() / 1_000);
@@ -78,28 +71,24 @@ final class TradeActivity implements Activity {
     }
 
     @Override
-    public void go() {
+    void go() {
         if (role.isFounder()) {
             TypeTerms terms = TypeTerms.NONE
                     .withDefectPermille(DEFECT_PERMILLE)
                     .withDisputeWindowMicros(court.isPresent() ? micros(READINGS_MAX) : 0);
-            role.once(
-                    "type",
-                    () -> client.submit(new DefineType(TYPE, "translation", Optional.empty(), terms))
-                            .thenApply(Answer::isDone));
+            once("type", () -> new DefineType(TYPE, "translation", Optional.empty(), terms));
         }
         long timeFrame = micros(1 + random.below(READINGS_MAX));
-        role.once(
+        once(
                 "offer",
-                () -> client.submit(new RegisterOffer(
-                                TYPE,
-                                "seller-" + role.me(),
-                                PaymentActivity.VALUE,
-                                timeFrame,
-                                Optional.empty(),
-                                role.isRival() ? Optional.of(HIGH_WARRANTY_PERCENT) : Optional.empty(),
-                                Optional.empty()))
-                        .thenApply(Answer::isDone));
+                () -> new RegisterOffer(
+                        TYPE,
+                        "seller-" + role.me(),
+                        PaymentActivity.VALUE,
+                        timeFrame,
+                        Optional.empty(),
+                        role.isRival() ? Optional.of(HIGH_WARRANTY_PERCENT) : Optional.empty(),
+                        Optional.empty()));
         if (!orders.isEmpty()) {
             deliver();
         } else if (random.below(READINGS_MAX) == 0) {
@@ -152,14 +141,12 @@ final class TradeActivity implements Activity {
         boolean isPoor = role.isCheatingSeller() && random.below(4) > 0;
         role.expect(
                 random.below(8) == 0
-                        ? market.client().submit(new DeclineRequest(order.id(), "sold out"))
-                        : market.client()
-                                .submit(new ReplyToRequest(order.id(), PaymentActivity.VALUE, isPoor ? POOR : GOOD)));
+                        ? client.submit(new DeclineRequest(order.id(), "sold out"))
+                        : client.submit(new ReplyToRequest(order.id(), PaymentActivity.VALUE, isPoor ? POOR : GOOD)));
     }
 
     private void lookUp(RequestId request) {
-        role.expect(market.client()
-                .submit(new LookUpRequest(request))
+        role.expect(client.submit(new LookUpRequest(request))
                 .thenAccept(answer -> answer.value().ifPresent(this::inspect)));
     }
 
@@ -170,7 +157,7 @@ final class TradeActivity implements Activity {
         if (role.isRival() || !request.settlement().reply().equals(GOOD)) {
             court.get().dispute(request.id());
         } else if (random.below(2) == 0) {
-            role.expect(client.submit(new AcceptGoods(request.id())));
+            send(new AcceptGoods(request.id()));
         }
     }
 }
