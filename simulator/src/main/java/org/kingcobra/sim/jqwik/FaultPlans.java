@@ -1,11 +1,7 @@
 package org.kingcobra.sim.jqwik;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
@@ -31,44 +27,30 @@ import org.kingcobra.sim.scenario.Scenario;
 public final class FaultPlans {
     private static final int FAULTS_MAX = 16;
     private static final long UNTIL_MICROS = 10_000_000;
+    /** The number of clients that may misbehave. The first client is honest in every plan. */
+    private static final int CLIENTS = 2;
+
+    private static final int LOSS_MAX_PPM = 300_000;
+    private static final int DELAY_MAX_MICROS = 50_000;
+    private static final long JUMP_MAX_MICROS = 1_000_000;
 
     private final int replicas;
-    private final int faultsMax;
-    private final Set<FaultKind> kinds;
 
-    private FaultPlans(int replicas, int faultsMax, Set<FaultKind> kinds) {
+    private FaultPlans(int replicas) {
         this.replicas = replicas;
-        this.faultsMax = faultsMax;
-        this.kinds = kinds;
     }
 
     /** Plans with faults of all kinds, for a group of this many replicas. */
     public static FaultPlans among(int replicas) {
-        return new FaultPlans(new GroupSize(replicas).n(), FAULTS_MAX, EnumSet.allOf(FaultKind.class));
-    }
-
-    /** The same plans, with only these kinds of faults. */
-    public FaultPlans only(FaultKind first, FaultKind... others) {
-        return new FaultPlans(replicas, faultsMax, EnumSet.of(first, others));
-    }
-
-    /**
-     * The same plans, with at most this many faults. The default is 16.
-     *
-     * @throws IllegalArgumentException if the number is negative
-     */
-    public FaultPlans atMost(int faults) {
-        checkArgument(faults >= 0, "expected at least 0 faults, got %s", faults);
-        return new FaultPlans(replicas, faults, kinds);
+        return new FaultPlans(new GroupSize(replicas).n());
     }
 
     /** The arbitrary of these plans. */
     public Arbitrary<FaultPlan> plans() {
-        FaultArbitraries faults = new FaultArbitraries(replicas, UNTIL_MICROS);
-        return Arbitraries.of(kinds)
-                .flatMap(faults::of)
+        return Arbitraries.of(FaultKind.class)
+                .flatMap(this::faultsOf)
                 .list()
-                .ofMaxSize(faultsMax)
+                .ofMaxSize(FAULTS_MAX)
                 .map(this::withinBudget);
     }
 
@@ -106,108 +88,89 @@ public final class FaultPlans {
         return fault instanceof Fault.Twins twins ? twins.replicaId() : -1;
     }
 
-    /** Single faults of each kind; they shrink towards the first node, the first moment and the mildest form. */
-    static final class FaultArbitraries {
-        /** The number of clients that may misbehave. The first client is honest in every plan. */
-        private static final int CLIENTS = 2;
+    private Arbitrary<Fault> faultsOf(FaultKind kind) {
+        return switch (kind) {
+            case CRASH -> Combinators.combine(replicaIds(), moments()).as(Fault.Crash::new);
+            case RESTART ->
+                Combinators.combine(replicaIds(), moments(), Arbitraries.of(DiskOutcome.class))
+                        .as(Fault.Restart::new);
+            case PAUSE -> Combinators.combine(replicaIds(), windows()).as(Fault.Pause::new);
+            case SKEW -> skews();
+            case PARTITION -> partitions();
+            case ONE_WAY -> oneWays();
+            case LINKS -> Combinators.combine(windows(), policies()).as(Fault.Links::new);
+            case CLOG ->
+                Combinators.combine(windows(), replicaIds(), replicaIds()).as(Fault.Clog::new);
+            case DISK ->
+                Combinators.combine(
+                                replicaIds(),
+                                windows(),
+                                Arbitraries.of(
+                                        DiskFaultKind.FULL,
+                                        DiskFaultKind.FAILING,
+                                        DiskFaultKind.SLOW,
+                                        DiskFaultKind.STALLING,
+                                        DiskFaultKind.HUNG))
+                        .as(Fault.DiskFault::new);
+            case BYZANTINE ->
+                Combinators.combine(replicaIds(), windows(), Arbitraries.of(Behavior.class))
+                        .as(Fault.Byzantine::new);
+            case TWINS -> Combinators.combine(replicaIds(), windows()).as(Fault.Twins::new);
+            case CLIENT ->
+                Combinators.combine(
+                                Arbitraries.integers().between(1, CLIENTS),
+                                windows(),
+                                Arbitraries.of(ClientFaultKind.class))
+                        .as(Fault.ClientFault::new);
+        };
+    }
 
-        private static final int LOSS_MAX_PPM = 300_000;
-        private static final int DELAY_MAX_MICROS = 50_000;
-        private static final long JUMP_MAX_MICROS = 1_000_000;
+    private Arbitrary<Integer> replicaIds() {
+        return Arbitraries.integers().between(0, replicas - 1);
+    }
 
-        private final int replicas;
-        private final long untilMicros;
+    private Arbitrary<Long> moments() {
+        return Arbitraries.longs().between(0, UNTIL_MICROS);
+    }
 
-        FaultArbitraries(int replicas, long untilMicros) {
-            this.replicas = replicas;
-            this.untilMicros = untilMicros;
-        }
+    private Arbitrary<TimeSpan> windows() {
+        return Combinators.combine(moments(), moments()).as((from, length) -> new TimeSpan(from, from + length));
+    }
 
-        Arbitrary<Fault> of(FaultKind kind) {
-            return switch (kind) {
-                case CRASH -> Combinators.combine(replicaIds(), moments()).as(Fault.Crash::new);
-                case RESTART ->
-                    Combinators.combine(replicaIds(), moments(), Arbitraries.of(DiskOutcome.class))
-                            .as(Fault.Restart::new);
-                case PAUSE -> Combinators.combine(replicaIds(), windows()).as(Fault.Pause::new);
-                case SKEW -> skews();
-                case PARTITION -> partitions();
-                case ONE_WAY -> oneWays();
-                case LINKS -> Combinators.combine(windows(), policies()).as(Fault.Links::new);
-                case CLOG ->
-                    Combinators.combine(windows(), replicaIds(), replicaIds()).as(Fault.Clog::new);
-                case DISK ->
-                    Combinators.combine(
-                                    replicaIds(),
-                                    windows(),
-                                    Arbitraries.of(
-                                            DiskFaultKind.FULL,
-                                            DiskFaultKind.FAILING,
-                                            DiskFaultKind.SLOW,
-                                            DiskFaultKind.STALLING,
-                                            DiskFaultKind.HUNG))
-                            .as(Fault.DiskFault::new);
-                case BYZANTINE ->
-                    Combinators.combine(replicaIds(), windows(), Arbitraries.of(Behavior.class))
-                            .as(Fault.Byzantine::new);
-                case TWINS -> Combinators.combine(replicaIds(), windows()).as(Fault.Twins::new);
-                case CLIENT ->
-                    Combinators.combine(
-                                    Arbitraries.integers().between(1, CLIENTS),
-                                    windows(),
-                                    Arbitraries.of(ClientFaultKind.class))
-                            .as(Fault.ClientFault::new);
-            };
-        }
+    private Arbitrary<Fault> skews() {
+        Arbitrary<Integer> rates = Arbitraries.integers().between(-Fault.Skew.RATE_MAX_PPM, Fault.Skew.RATE_MAX_PPM);
+        return Combinators.combine(
+                        replicaIds(), windows(), rates, Arbitraries.longs().between(0, JUMP_MAX_MICROS))
+                .as(Fault.Skew::new);
+    }
 
-        private Arbitrary<Integer> replicaIds() {
-            return Arbitraries.integers().between(0, replicas - 1);
-        }
+    /** Partitions into two sides. */
+    private Arbitrary<Fault> partitions() {
+        return Combinators.combine(windows(), someReplicas())
+                .as((window, some) -> new Fault.Partition(window, List.of(some, others(some))));
+    }
 
-        private Arbitrary<Long> moments() {
-            return Arbitraries.longs().between(0, untilMicros);
-        }
+    private Arbitrary<Fault> oneWays() {
+        return Combinators.combine(windows(), someReplicas())
+                .as((window, some) -> new Fault.OneWay(window, some, others(some)));
+    }
 
-        private Arbitrary<TimeSpan> windows() {
-            return Combinators.combine(moments(), moments()).as((from, length) -> new TimeSpan(from, from + length));
-        }
+    /** Some replicas, but not all. */
+    private Arbitrary<List<Integer>> someReplicas() {
+        return replicaIds().list().uniqueElements().ofMinSize(1).ofMaxSize(replicas - 1);
+    }
 
-        private Arbitrary<Fault> skews() {
-            Arbitrary<Integer> rates =
-                    Arbitraries.integers().between(-Fault.Skew.RATE_MAX_PPM, Fault.Skew.RATE_MAX_PPM);
-            return Combinators.combine(
-                            replicaIds(), windows(), rates, Arbitraries.longs().between(0, JUMP_MAX_MICROS))
-                    .as(Fault.Skew::new);
-        }
+    private List<Integer> others(List<Integer> some) {
+        return IntStream.range(0, replicas)
+                .filter(replicaId -> !some.contains(replicaId))
+                .boxed()
+                .toList();
+    }
 
-        /** Partitions into two sides. */
-        private Arbitrary<Fault> partitions() {
-            return Combinators.combine(windows(), someReplicas())
-                    .as((window, some) -> new Fault.Partition(window, List.of(some, others(some))));
-        }
-
-        private Arbitrary<Fault> oneWays() {
-            return Combinators.combine(windows(), someReplicas())
-                    .as((window, some) -> new Fault.OneWay(window, some, others(some)));
-        }
-
-        /** Some replicas, but not all. */
-        private Arbitrary<List<Integer>> someReplicas() {
-            return replicaIds().list().uniqueElements().ofMinSize(1).ofMaxSize(replicas - 1);
-        }
-
-        private List<Integer> others(List<Integer> some) {
-            return IntStream.range(0, replicas)
-                    .filter(replicaId -> !some.contains(replicaId))
-                    .boxed()
-                    .toList();
-        }
-
-        private static Arbitrary<LinkPolicy> policies() {
-            Arbitrary<Long> delays = Arbitraries.longs().between(0, DELAY_MAX_MICROS);
-            Arbitrary<Integer> probabilities = Arbitraries.integers().between(0, LOSS_MAX_PPM);
-            return Combinators.combine(delays, delays, probabilities, probabilities, probabilities)
-                    .as(LinkPolicy::new);
-        }
+    private static Arbitrary<LinkPolicy> policies() {
+        Arbitrary<Long> delays = Arbitraries.longs().between(0, DELAY_MAX_MICROS);
+        Arbitrary<Integer> probabilities = Arbitraries.integers().between(0, LOSS_MAX_PPM);
+        return Combinators.combine(delays, delays, probabilities, probabilities, probabilities)
+                .as(LinkPolicy::new);
     }
 }
