@@ -1,7 +1,6 @@
 package org.kingcobra.sim.internal.group;
 
 import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -23,7 +22,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 /** The record of a run. It passes events to the observers, and keeps the trace hash and the violations. */
 final class RunLog {
     private final LongSupplier nowMicros;
-    private final TraceHash trace = new TraceHash();
+    private final Digest.Hasher trace = Digest.hasher();
     private final Fingerprint fingerprint = new Fingerprint();
     private final List<Observer> observers = new ArrayList<>();
     private final List<Violation> violations = new ArrayList<>();
@@ -50,13 +49,13 @@ final class RunLog {
                     TraceEvent.EXECUTED,
                     executed.replicaId(),
                     executed.sequence(),
-                    Fingerprint.beginning(executed.chainHead()));
+                    executed.chainHead().bytes());
         } else if (event instanceof Restored restored) {
             add(
                     TraceEvent.RESTORED,
                     restored.replicaId(),
                     restored.sequence(),
-                    Fingerprint.beginning(restored.chainHead()));
+                    restored.chainHead().bytes());
         } else if (event instanceof Reported reported) {
             Evidence found = reported.evidence();
             add(
@@ -67,19 +66,9 @@ final class RunLog {
         } else if (event instanceof Crashed crashed) {
             add(TraceEvent.CRASHED, crashed.replicaId(), 0, 0);
         } else if (event instanceof Answered answered) {
-            add(
-                    TraceEvent.ANSWERED,
-                    answered.node(),
-                    answered.first().number(),
-                    answered.leaf().size());
-            trace.add(answered.leaf());
+            add(TraceEvent.ANSWERED, answered.node(), answered.first().number(), answered.leaf());
         } else if (event instanceof Read read) {
-            add(
-                    TraceEvent.READ,
-                    read.node(),
-                    read.askedMicros(),
-                    read.reply().result().size());
-            trace.add(read.reply().result());
+            add(TraceEvent.READ, read.node(), read.askedMicros(), read.reply().result());
         } else if (event instanceof Blamed blamed) {
             add(
                     TraceEvent.BLAMED,
@@ -89,12 +78,17 @@ final class RunLog {
         }
     }
 
-    private long now() {
-        return nowMicros.getAsLong();
+    private void add(TraceEvent event, int node, long first, long second) {
+        trace.add(nowMicros.getAsLong())
+                .add(event.name().hashCode())
+                .add(node)
+                .add(first)
+                .add(second);
     }
 
-    private void add(TraceEvent event, int node, long first, long second) {
-        trace.add(now(), event.code, node, first, second);
+    private void add(TraceEvent event, int node, long number, ByteString contents) {
+        add(event, node, number, contents.size());
+        trace.add(contents);
     }
 
     /** Adds a message on the network to the trace, also one that a faulty replica has sent. */
@@ -109,8 +103,8 @@ final class RunLog {
     /** Records a violation. Its text is not hashed, because parts of it may depend on the JVM. */
     void violate(Violation violation) {
         violations.add(violation);
-        trace.add(violation.atMicros(), TraceEvent.VIOLATED.code, violation.node(), violation.sequence(), 0);
-        trace.add(ByteString.copyFromUtf8(violation.invariant().name()));
+        add(TraceEvent.VIOLATED, violation.node(), violation.sequence(), violation.atMicros());
+        trace.addSized(ByteString.copyFromUtf8(violation.invariant().name()));
     }
 
     List<Violation> violations() {
@@ -122,56 +116,17 @@ final class RunLog {
         return trace.digest();
     }
 
-    /** The kinds of entries in a trace. The codes are part of its hash. */
-    enum TraceEvent {
-        PASSED(1),
-        EXECUTED(2),
-        RESTORED(3),
-        REPORTED(4),
-        CRASHED(5),
-        RESTARTED(6),
-        ANSWERED(7),
-        READ(8),
-        BLAMED(9),
-        VIOLATED(10);
-
-        final int code;
-
-        TraceEvent(int code) {
-            this.code = code;
-        }
-    }
-
-    /** A digest over the entries of a trace, in order. Equal runs have equal digests on every machine. */
-    static final class TraceHash {
-        private static final int EVENT_BYTES = 5 * Long.BYTES;
-        private static final int EVENTS_BUFFERED = 128;
-
-        private final Digest.Hasher hasher = Digest.hasher();
-        private final ByteBuffer events = ByteBuffer.allocate(EVENT_BYTES * EVENTS_BUFFERED);
-
-        /** Adds an entry with its time, kind and node, and two numbers that distinguish it from others of its kind. */
-        void add(long atMicros, int kind, int node, long first, long second) {
-            if (!events.hasRemaining()) {
-                flush();
-            }
-            events.putLong(atMicros).putLong(kind).putLong(node).putLong(first).putLong(second);
-        }
-
-        private void flush() {
-            hasher.add(events.flip());
-            events.clear();
-        }
-
-        void add(ByteString bytes) {
-            flush();
-            hasher.addSized(bytes);
-        }
-
-        /** Call it once, at the end. */
-        Digest digest() {
-            flush();
-            return hasher.digest();
-        }
+    /** The kinds of entries in a trace. Their names are part of its hash. */
+    private enum TraceEvent {
+        PASSED,
+        EXECUTED,
+        RESTORED,
+        REPORTED,
+        CRASHED,
+        RESTARTED,
+        ANSWERED,
+        READ,
+        BLAMED,
+        VIOLATED
     }
 }

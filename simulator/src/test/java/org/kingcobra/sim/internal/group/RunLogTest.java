@@ -6,7 +6,6 @@ import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 import static org.kingcobra.sim.check.InvariantId.VALIDITY;
 
 import com.google.protobuf.ByteString;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.group.RunLog.TraceEvent;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
@@ -58,15 +56,5 @@ class RunLogTest {
         assertNotEquals(hash(log -> {}), violated);
         assertNotEquals(hash(log -> log.violate(new Violation(VALIDITY, 1, 0, 0, "one"))), violated);
         assertEquals(hash(log -> log.violate(new Violation(AGREEMENT, 1, 0, 0, "another"))), violated);
-    }
-
-    @Test
-    void noTwoEventsHaveOneCode() {
-        assertEquals(
-                TraceEvent.values().length,
-                Arrays.stream(TraceEvent.values())
-                        .map(event -> event.code)
-                        .distinct()
-                        .count());
     }
 }
