@@ -2,15 +2,18 @@ package org.kingcobra.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behavior;
+import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
@@ -50,12 +53,23 @@ class ConsortiumWorkloadTest {
     void aFaultThatItCannotInjectIsRejected() {
         for (Fault fault : List.of(
                 new Fault.Twins(0, TimeSpan.ever()),
+                new Fault.Byzantine(0, TimeSpan.ever(), Behavior.FALSE_TIME),
+                new Fault.Restart(0, 1, DiskOutcome.OLD_COPY),
+                new Fault.Crash(8, 1),
+                new Fault.Clog(TimeSpan.ever(), 0, 8),
                 new Fault.Skew(0, TimeSpan.ever(), 0, Fault.Skew.WRONG_DATE_MICROS),
                 new Fault.Byzantine(7, TimeSpan.ever(), Behavior.EQUIVOCATOR))) {
             Scenario scenario = scenarioOf(0).with(FaultPlan.of(fault));
 
             assertThrows(IllegalArgumentException.class, () -> Simulation.run(scenario), fault::toString);
         }
+    }
+
+    @Test
+    void someGeneratedPlansHaveAFlood() {
+        assertTrue(LongStream.range(0, 30)
+                .mapToObj(seed -> scenarioOf(seed).plan().toString())
+                .anyMatch(plan -> plan.contains(Behavior.FLOODER.name())));
     }
 
     /** The backup of this schedule has more tile files than all replicas serve in one second. */

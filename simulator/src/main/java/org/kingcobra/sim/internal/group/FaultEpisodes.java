@@ -37,13 +37,17 @@ public final class FaultEpisodes {
     private static final long EPISODE_MICROS_MAX = 3_000_000;
     /** The links between episodes lose one message in 300. */
     private static final LinkPolicy CALM = new LinkPolicy(200, 300, 3_333, 0, 0);
-    /** These need simulated clients, or the common model of core commands. */
+    /**
+     * These need simulated clients, or the common model of core commands. A script signs all clock readings itself, so the
+     * group would drop those of {@code FALSE_TIME} as spent.
+     */
     private static final Set<Behavior> UNSUPPORTED = Sets.immutableEnumSet(
             Behavior.FALSE_REPLIES,
             Behavior.EVASIVE_REPLIES,
             Behavior.UNSIGNED_REPLIES,
             Behavior.SILENT_REPLIER,
             Behavior.FALSE_HINTS,
+            Behavior.FALSE_TIME,
             Behavior.CORE_COMMANDS);
 
     private final List<Fault> plan;
@@ -67,13 +71,17 @@ public final class FaultEpisodes {
                 .toList();
     }
 
-    /** Whether an episode can have this fault. A script reads the replicas' files itself, so they must not rot. */
+    /**
+     * Whether an episode can have this fault. A script reads the replicas' files itself, so they must not rot. Its group
+     * keeps no old copies of them.
+     */
     public static boolean supports(Fault fault) {
         return !(fault instanceof Fault.ClientFault
                 || fault instanceof Fault.Twins
                 || (fault instanceof Fault.Skew skew && skew.jumpMicros() >= Fault.Skew.WRONG_DATE_MICROS)
                 || (fault instanceof Fault.Byzantine byzantine && UNSUPPORTED.contains(byzantine.behavior()))
-                || (fault instanceof Fault.Restart restart && restart.found() == DiskOutcome.ROT)
+                || (fault instanceof Fault.Restart restart
+                        && List.of(DiskOutcome.ROT, DiskOutcome.OLD_COPY).contains(restart.found()))
                 || (fault instanceof Fault.DiskFault disk && disk.what() == FaultKind.DiskFaultKind.ROTTING));
     }
 

@@ -56,8 +56,10 @@ final class Adversary {
         kinds.remove(FaultKind.CLIENT);
         SwarmParameters swarm = new SwarmParameters(
                 founders + 1, 0, 0, kinds, drawn.incidents(), PLAN_MICROS, OrderSettings.DEFAULT, drawn.links());
+        FaultPlan plan = PlanGenerator.withExcesses(
+                RandomStream.named(scenario.seed(), "excesses"), swarm, PlanGenerator.generate(random, swarm));
         return scenario.healingAt(PLAN_MICROS)
-                .with(new FaultPlan(PlanGenerator.generate(random, swarm).faults().stream()
+                .with(new FaultPlan(plan.faults().stream()
                         .map(fault -> ofFounder(fault, founders))
                         .filter(FaultEpisodes::supports)
                         .toList()));

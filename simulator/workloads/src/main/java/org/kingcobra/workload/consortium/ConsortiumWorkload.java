@@ -38,18 +38,23 @@ public final class ConsortiumWorkload extends StandaloneWorkload {
 
     private static int parties(Scenario scenario) {
         return scenario.replicas() > 4
-                        || !fitsByzantineFaults(scenario, 4)
+                        || !fitsPlan(scenario, 4)
                         || RandomStream.named(scenario.seed(), "parties").below(6) == 0
                 ? 7
                 : 4;
     }
 
-    private static boolean fitsByzantineFaults(Scenario scenario, int parties) {
+    /** Other faults than Byzantine ones may also name the first standby or successor, whose id follows the founders. */
+    private static boolean fitsPlan(Scenario scenario, int parties) {
         Set<Integer> ids = FluentIterable.from(scenario.plan().faults())
                 .filter(Fault.Byzantine.class)
                 .transform(Fault.Byzantine::replicaId)
                 .toSet();
-        return 3 * ids.size() < parties && ids.stream().allMatch(id -> id < parties);
+        return 3 * ids.size() < parties
+                && ids.stream().allMatch(id -> id < parties)
+                && scenario.plan().faults().stream()
+                        .flatMap(fault -> fault.nodes().stream())
+                        .allMatch(id -> id <= parties);
     }
 
     @Override
@@ -63,8 +68,9 @@ public final class ConsortiumWorkload extends StandaloneWorkload {
                 !scenario.beyondBudget(),
                 "the workload consortium cannot have more than f faulty replicas: write 'within'");
         checkArgument(
-                fitsByzantineFaults(scenario, 7),
-                "the workload consortium has at most seven parties: make at most two of the replicas 0 to 6 Byzantine");
+                fitsPlan(scenario, 7),
+                "the workload consortium has at most seven parties: make at most two of the replicas 0 to 6 Byzantine,"
+                        + " and name no replica above 7");
         for (Fault fault : scenario.plan().faults()) {
             checkArgument(
                     FaultEpisodes.supports(fault),
