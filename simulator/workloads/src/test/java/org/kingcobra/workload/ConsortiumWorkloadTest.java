@@ -72,6 +72,22 @@ class ConsortiumWorkloadTest {
                 .anyMatch(plan -> plan.contains(Behavior.FLOODER.name())));
     }
 
+    /** Without other faults, a round of business takes only a few milliseconds. */
+    @Test
+    @Tag("full")
+    void periodicBehaviorsActInEachShortEpisode() {
+        Scenario scenario = scenarioOf(100)
+                .with(scenarioOf(100).load().withOperations(1))
+                .with(FaultPlan.parse("byz,0,0-ever,GARBAGE"));
+        SimReport report = Simulation.run(scenario);
+
+        assertEquals(List.of(), report.violations(), scenario::toString);
+        assertTrue(
+                report.behaviors().getOrDefault(Behavior.GARBAGE, 0L)
+                        >= report.faults().getOrDefault(FaultKind.BYZANTINE, 1L),
+                report::toString);
+    }
+
     /** The backup of this schedule has more tile files than all replicas serve in one second. */
     @Test
     @Tag("full")

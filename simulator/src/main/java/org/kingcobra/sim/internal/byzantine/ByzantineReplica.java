@@ -57,6 +57,11 @@ public final class ByzantineReplica {
         behaviors.remove(behavior);
     }
 
+    /** Lets each behavior send messages of its own. That also happens periodically. */
+    public void takeInitiative() {
+        letEach(Misbehavior::takeInitiative);
+    }
+
     private long initiativeMicros() {
         return environment.settings().leaderTimeoutMicros() / INITIATIVES_PER_TIMEOUT;
     }
@@ -64,7 +69,7 @@ public final class ByzantineReplica {
     private void wake() {
         isAwake = !behaviors.isEmpty();
         if (isAwake) {
-            letEach(Misbehavior::takeInitiative);
+            takeInitiative();
             environment.after(initiativeMicros(), this::wake);
         }
     }

@@ -49,7 +49,12 @@ final class ByzantineReplicas {
     /** Gives the replica a behavior between two moments. Several behaviors compose. */
     void misbehave(int replicaId, Behavior behavior, long fromMicros, long toMicros) {
         ByzantineReplica faulty = byzantine.computeIfAbsent(replicaId, this::corrupt);
-        at(fromMicros, () -> faulty.begin(behavior));
+        at(fromMicros, () -> {
+            faulty.begin(behavior);
+            if (group.setup().isPresent()) {
+                faulty.takeInitiative(); // A script's episode is often over before the first period.
+            }
+        });
         at(toMicros, () -> faulty.end(behavior));
     }
 
