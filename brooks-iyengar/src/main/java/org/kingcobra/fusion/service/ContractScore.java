@@ -2,7 +2,6 @@ package org.kingcobra.fusion.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.time.Duration;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Cusum;
@@ -27,9 +26,6 @@ import org.kingcobra.bft.model.Rational;
 public record ContractScore(int score, boolean isAlarmed) {
     /** Tests a rate of 0.27 %, which is three sigma, against one of 10 %. A miss adds 83, another round -3, and 320 is an alarm. */
     public static final Cusum TEST = Cusum.of(Rational.of(27, 10_000), Rational.of(1, 10), 20);
-
-    /** A held value counts as a new measurement each time it has aged this much. Otherwise a false one would never be alarmed. */
-    public static final Duration HOLD_RENEWAL = Duration.ofDays(1);
 
     /** The state before any round. */
     public static final ContractScore START = new ContractScore(0, false);

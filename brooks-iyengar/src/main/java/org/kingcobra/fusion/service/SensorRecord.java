@@ -8,7 +8,7 @@ import org.kingcobra.fusion.DriftCusum;
  * The accumulated statistics of one sensor in one channel. Each count is maintained independently.
  *
  * @param lastCompared for a sensor behind a bridge, the measurement that was scored last; repeats of it are not scored
- *     again until it is a day older
+ *     again
  * @param silentRounds how many of the newest rounds in a row had no usable reading of it, up to {@value #SILENT_ROUNDS}
  */
 public record SensorRecord(

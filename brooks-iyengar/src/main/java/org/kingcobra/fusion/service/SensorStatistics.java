@@ -31,7 +31,7 @@ import org.kingcobra.fusion.service.SensorRecord.Counts;
  * <p>If no point qualifies, more than tau sensors are wrong, but it is unknown which. Such a round changes no score.
  *
  * <p>A bridge, such as the MQTT bridge, may repeat a device's last measurement in later rounds. Each measurement is
- * compared once a day and otherwise counts as missing, so a brief error is scored once. Sensors that report at
+ * compared at most once and then counts as missing, so one error is not scored repeatedly. Sensors that report at
  * different times are compared once more than 2 tau of them have a new measurement.
  */
 final class SensorStatistics {

@@ -112,7 +112,7 @@ public record SensorValue(
     }
 
     /**
-     * Repeats this measurement in the round of a later moment. It is fused in each round, but is evidence for alarms only once a day.
+     * Repeats this measurement in the round of a later moment. It is fused in each round, but is evidence for alarms only once.
      * Only the bridge of a {@linkplain ChannelRules.Sensor#bridged bridged} sensor may submit it.
      *
      * @param later a moment in the later round

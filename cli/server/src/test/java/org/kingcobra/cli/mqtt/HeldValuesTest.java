@@ -46,16 +46,6 @@ class HeldValuesTest {
     }
 
     @Test
-    void aFalseValueThatIsHeldForThreeDaysRaisesAnAlarm() {
-        report(25, "d");
-        for (int hour = 0; hour <= 72; hour += 8) {
-            second = hour * 3_600L;
-            ClosedRound last = play(1, round -> report(21.5, "a", "b", "c"));
-            assertEquals(hour == 72 ? List.of(3) : List.of(), last.watch().alarmed());
-        }
-    }
-
-    @Test
     void oldValuesRaiseNoAlarmAgainstASensorThatSeesAChangeFirst() {
         report(21.5, "a", "b", "c");
         assertAccusedWithoutAlarm(play(8, round -> report(25, "d")));

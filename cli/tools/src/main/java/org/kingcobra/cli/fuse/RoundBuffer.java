@@ -1,18 +1,17 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.Sets;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.kingcobra.fusion.Interval;
-import org.kingcobra.fusion.service.ContractScore;
 
 /** Collects the readings of one round after the other, in memory that grows with the sensors alone. */
 final class RoundBuffer {
@@ -52,7 +51,6 @@ final class RoundBuffer {
         private BigInteger loSum = BigInteger.ZERO;
         private BigInteger hiSum = BigInteger.ZERO;
         private long count;
-        private long renewals;
 
         /** Whether there are two readings of one moment. */
         private boolean isTwice;
@@ -78,13 +76,6 @@ final class RoundBuffer {
                 last = reading;
                 lastNanos = nanos;
             }
-        }
-
-        /** Ages the held reading. Returns whether a channel would now count it as a new measurement. */
-        boolean renew(long nowNanos) {
-            long before = renewals;
-            renewals = (nowNanos - lastNanos) / ContractScore.HOLD_RENEWAL.toNanos();
-            return renewals > before;
         }
 
         void addToMean(Interval reading) {
@@ -139,12 +130,7 @@ final class RoundBuffer {
             isClear &= counting.size() < 2;
             all.add(counting);
         }
-        Set<Integer> repeats = new HashSet<>();
-        held.forEach((sensor, last) -> {
-            if (!given.containsKey(sensor) && !last.renew(startNanos)) {
-                repeats.add(sensor);
-            }
-        });
+        Set<Integer> repeats = Set.copyOf(Sets.difference(held.keySet(), given.keySet()));
         given.clear();
         return new RoundReadings(label, everySensor, all, repeats, isClear || isNumbered || repeated.isPresent());
     }

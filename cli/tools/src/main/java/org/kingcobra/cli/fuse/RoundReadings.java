@@ -13,7 +13,7 @@ import org.kingcobra.fusion.SensorReport;
  *
  * @param sensors the sensors that count in this round, by their index in order of first appearance
  * @param given for each sensor no reading, one reading, or two contradictory ones
- * @param held the sensors whose reading is held from an earlier round and is no new evidence, by that index
+ * @param held the sensors whose reading is held from an earlier round, by that index
  * @param isLabelUnique false if the label stands for more than one round, which then has no result
  */
 record RoundReadings(

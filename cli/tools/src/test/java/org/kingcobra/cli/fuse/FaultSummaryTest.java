@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -82,20 +81,6 @@ class FaultSummaryTest {
                     .orElse("raise no alarm");
             assertTrue(
                     line.contains("raise " + (alarms.get(sensor) == 0 ? "no" : alarms.get(sensor)) + " alarm"), line);
-        }
-    }
-
-    @Test
-    void aFalseValueThatIsHeldForThreeDaysRaisesAnAlarm() {
-        RoundBuffer buffer = new RoundBuffer(3, Optional.empty(), Long.MAX_VALUE);
-        FaultSummary summary = new FaultSummary(1, List.of("a", "b", "c"));
-        buffer.add(2, new Interval(7, 9), 0);
-        for (int hour = 0; hour <= 72; hour++) {
-            long nanos = Duration.ofHours(hour).toNanos();
-            buffer.add(0, new Interval(0, 2), nanos);
-            buffer.add(1, new Interval(0, 2), nanos);
-            summary.round(buffer.close("hour " + hour, nanos, /* isNumbered= */ true));
-            assertEquals(hour == 72, summary.hasAlarm());
         }
     }
 
