@@ -45,7 +45,7 @@ record HistoryFolder(Path path, Digest historyId) {
         }
     }
 
-    static String name(Path file) {
+    private static String name(Path file) {
         return String.valueOf(file.getFileName());
     }
 

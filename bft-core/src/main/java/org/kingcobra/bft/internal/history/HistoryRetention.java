@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -19,8 +18,6 @@ import org.kingcobra.bft.ReplicaOptions;
  * <p>The newest checkpoint in the folder and all later batches stay, so the rest can be verified. A file's age counts from its
  * modification time, which is the agreed time of its last batch. So neither a peer nor a step of this host's clock expires a file.
  *
- * <p>The files from before a recovery count too. They go first, once the new group has a checkpoint in the folder.
- *
  * <p>The thread of the {@link HistoryUpkeep} owns it. Any thread may call {@link #firstBatch} and {@link #endsFile}.
  */
 final class HistoryRetention {
@@ -30,20 +27,13 @@ final class HistoryRetention {
     /** Only whole files are deleted, so a file also ends at this fraction of a limit. */
     private static final int FILES_PER_LIMIT = 8;
 
-    private record KeptFile(long lastBatch, long bytes, long datedMicros) {
-        KeptFile(long lastBatch, Path file) {
-            this(
-                    lastBatch,
-                    file.toFile().length(),
-                    TimeUnit.MILLISECONDS.toMicros(file.toFile().lastModified()));
-        }
-    }
+    private record KeptFile(long lastBatch, long bytes, long datedMicros) {}
 
     private final HistoryFolder folder;
     private final long ageMicrosMax;
     private final long bytesMax;
     private final long fileBytesMax;
-    private final TreeMap<Path, KeptFile> files;
+    private final TreeMap<Path, KeptFile> files = new TreeMap<>();
     private volatile long firstBatch;
     private long markedBatch;
     private long bytes;
@@ -51,9 +41,6 @@ final class HistoryRetention {
 
     HistoryRetention(HistoryFolder folder, ReplicaOptions options, int pageBytes) throws IOException {
         this.folder = folder;
-        files = new TreeMap<>(Comparator.comparing((Path file) -> file.startsWith(folder.path()))
-                .thenComparing(HistoryFolder::name)
-                .thenComparing(Comparator.naturalOrder()));
         ageMicrosMax =
                 options.historyMaxAge().map(TimeUnit.MICROSECONDS::convert).orElse(Long.MAX_VALUE);
         bytesMax = options.historyMaxBytes().orElse(Long.MAX_VALUE);
@@ -82,21 +69,14 @@ final class HistoryRetention {
 
     /** On a file that was closed, fetched or compacted. */
     void add(Path file, BatchRange range) {
-        put(file, new KeptFile(range.end().sequence(), file));
-        range.checkpoint()
-                .ifPresent(last -> onCheckpoint(last.getCertificate().getSlot().getSequence()));
-    }
-
-    /** Adds the files of a group that this one continues. They hold no batch of this group, so they never move its first batch. */
-    void addPredecessor(HistoryFolder old) throws IOException {
-        if (Files.isDirectory(old.path())) {
-            old.files().forEach(file -> put(file, new KeptFile(0, file)));
-        }
-    }
-
-    private void put(Path file, KeptFile kept) {
+        KeptFile kept = new KeptFile(
+                range.end().sequence(),
+                file.toFile().length(),
+                TimeUnit.MILLISECONDS.toMicros(file.toFile().lastModified()));
         KeptFile replaced = files.put(file, kept);
         bytes += kept.bytes() - (replaced == null ? 0 : replaced.bytes());
+        range.checkpoint()
+                .ifPresent(last -> onCheckpoint(last.getCertificate().getSlot().getSequence()));
     }
 
     void onCheckpoint(long sequence) {

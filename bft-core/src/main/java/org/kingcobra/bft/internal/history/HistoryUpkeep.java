@@ -125,12 +125,6 @@ public final class HistoryUpkeep implements AutoCloseable {
         Files.createDirectories(folder.path());
         HistoryFolder.sync(parent);
         retention = new HistoryRetention(folder, host.options(), group.rules().pageBytes());
-        GroupConfig old = group;
-        while (old.succession().isPresent()) {
-            old = old.succession().get().predecessor();
-            retention.addPredecessor(HistoryFolder.in(
-                    parent, old.genesis().groupId(), old.historyId().orElseThrow()));
-        }
         writer = new HistoryWriter(folder, host, retention, file -> writerSyncMicros = timeSync(file));
         lock = FolderLock.take(folder.path(), "lock", "replica");
     }

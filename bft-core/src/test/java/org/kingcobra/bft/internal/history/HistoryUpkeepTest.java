@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -126,33 +125,6 @@ class HistoryUpkeepTest {
         only.turn();
 
         only.assertProves(21, 28);
-    }
-
-    @Test
-    void filesFromBeforeRecoveriesExpireFirstButOnlyAfterTheNewGroupsFirstCheckpoint() throws Exception {
-        Machine only = start(TWO_DAYS, 1, 15);
-        only.upkeep.close();
-        ChainPoint last = BATCHES.step(15).after();
-        GroupConfig next =
-                MadeHistory.successor(MadeHistory.successor(MadeHistory.TODAY.withHistory(MadeHistory.ID), last), last);
-        only.upkeep = new HistoryUpkeep(only.parent, next, next.genesis().groupId(), only, only);
-        HistoryFolder old = HistoryFolder.in(only.parent, MadeHistory.ID, MadeHistory.ID);
-        List<Path> files = old.files();
-
-        assertTrue(only.execute(only.upkeep.writer(), 16, 19));
-        only.turn();
-        assertEquals(files, old.files());
-
-        assertTrue(only.execute(only.upkeep.writer(), 20, 20));
-        only.turn();
-        assertEquals(files.subList(1, 3), old.files());
-
-        assertTrue(only.execute(only.upkeep.writer(), 21, 28));
-        only.turn();
-        assertEquals(List.of(), old.files());
-        HistoryFolder own =
-                HistoryFolder.allIn(only.parent, next.genesis().groupId()).get(0);
-        assertEquals(last, HistoryFolder.read(own.files().get(0)).start());
     }
 
     @Test

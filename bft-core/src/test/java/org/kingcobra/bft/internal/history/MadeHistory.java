@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,7 +13,6 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
@@ -27,7 +25,6 @@ import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
-import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -59,10 +56,7 @@ final class MadeHistory {
 
     private static GroupConfig bootstrapped() {
         GroupConfig.Rules rules = GroupConfig.Rules.defaults();
-        Genesis genesis = new Genesis(
-                rules.commitIn(Digest.ZERO.bytes()),
-                keys(RETIRED),
-                Optional.of(Identities.wellKnown("authority").id()));
+        Genesis genesis = new Genesis(rules.commitIn(Digest.ZERO.bytes()), keys(RETIRED));
         return new GroupConfig(
                 genesis,
                 ConfigurationChain.of(genesis),
@@ -73,33 +67,13 @@ final class MadeHistory {
     }
 
     private static ConfigurationChain.ChainLink replacement() {
-        Configuration next = new Configuration(
-                CURRENT,
-                Configuration.first(keys(CURRENT)).members(),
-                BOOTSTRAPPED.chain().newest().authority());
+        Configuration next =
+                new Configuration(CURRENT, Configuration.first(keys(CURRENT)).members(), Optional.empty());
         SortedMap<Integer, ByteString> signatures = new TreeMap<>();
         IntStream.range(0, 3)
                 .forEach(replica -> signatures.put(
                         replica, key(RETIRED, replica).sign(BOOTSTRAPPED.chain().statement(next))));
         return new ConfigurationChain.ChainLink(next, signatures);
-    }
-
-    /** A group that a recovery has created after this batch. */
-    static GroupConfig successor(GroupConfig old, ChainPoint last) {
-        Succession proof = new Succession(old, last.sequence(), last.head(), Digest.ZERO, 1, new TreeMap<>());
-        Genesis genesis = old.genesis()
-                .withCharter(new Charter(new TreeMap<>(), List.of(), new TreeMap<>(), Optional.of(proof.origin())));
-        Identity authority = Identities.wellKnown("authority");
-        ByteString consent = authority.sign(Succession.statement(genesis.groupId()));
-        return new GroupConfig(
-                genesis,
-                ConfigurationChain.of(genesis),
-                old.rules(),
-                old.addresses(),
-                old.services(),
-                old.keyFolder(),
-                Optional.of(genesis.groupId()),
-                Optional.of(proof.with(Map.of(authority.id(), consent))));
     }
 
     private static Certificate certificate(SignedKind kind, long sequence, Digest digest) {
