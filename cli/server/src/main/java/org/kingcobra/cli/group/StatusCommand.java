@@ -125,13 +125,14 @@ public final class StatusCommand extends Subcommand {
             throw new UsageException("invalid --wait: expected 0 or more seconds, got " + waitSeconds);
         }
         GroupConfig config = group.load();
-        GroupStatus status = poll(config);
+        Identity identity = reader.identity(config);
+        GroupStatus status = poll(config, identity);
         List<String> notes = new ArrayList<>(StorageLines.of(status));
         StatusDetections detections = new StatusDetections(notes::add);
         Optional<FaultRecord> record = status.faultsStillTolerated() < 0
                         || status.split().filter(Split::isOfTheService).isPresent()
                 ? Optional.empty()
-                : readRecord(config, detections, notes);
+                : readRecord(config, identity, status, detections, notes);
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
         detections.addTestimony(status, convicted);
         StatusAdvice advice = new StatusAdvice(status, config.historyId());
@@ -182,12 +183,12 @@ public final class StatusCommand extends Subcommand {
      * Asks until all replicas are ready twice in a row, or the wait has ended. In the first such status, some reports may
      * be older than the moment at which the last replica became ready.
      */
-    private GroupStatus poll(GroupConfig config) throws InterruptedException {
+    private GroupStatus poll(GroupConfig config, Identity identity) throws InterruptedException {
         long startNanos = System.nanoTime();
         boolean wereReady = false;
         while (true) {
             Stopwatch asking = Stopwatch.createStarted();
-            GroupStatus status = Clients.status(config, Duration.ofMillis(timeoutMillis));
+            GroupStatus status = Clients.status(config, identity, Duration.ofMillis(timeoutMillis));
             longestPoll = Comparators.max(longestPoll, asking.elapsed());
             boolean areReady = status.replicas().stream().allMatch(GroupStatus.MemberStatus::isReady);
             if ((wereReady && areReady) || System.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(waitSeconds)) {
@@ -205,17 +206,19 @@ public final class StatusCommand extends Subcommand {
     }
 
     /** The record is advice here, so a failure to read it is a note. */
-    private Optional<FaultRecord> readRecord(GroupConfig config, StatusDetections detections, List<String> notes)
-            throws UsageException {
-        Identity identity = reader.identity(config);
+    private Optional<FaultRecord> readRecord(
+            GroupConfig config,
+            Identity identity,
+            GroupStatus status,
+            StatusDetections detections,
+            List<String> notes) {
         try (Client client = ReaderOptions.connect(config, identity, readTimeout())) {
             FaultRecord record = FaultRecord.read(client);
             detections.addReplicas(record);
             String party = config.chain().newest().parties().getOrDefault(client.id(), "");
             try {
                 if (!party.isEmpty()) {
-                    GroupStatus withLoad = Clients.status(config, identity, Duration.ofMillis(timeoutMillis));
-                    new GroupAuthority(client).usage().forEach(usage -> detections.addParty(usage, withLoad));
+                    new GroupAuthority(client).usage().forEach(usage -> detections.addParty(usage, status));
                 }
                 detections.addServices(
                         ServiceHealth.read(client, ConsoleSnapshot.namesOf(config, party), Instant.now()));
