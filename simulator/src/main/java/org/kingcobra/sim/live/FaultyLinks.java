@@ -324,9 +324,8 @@ final class FaultyLinks implements AutoCloseable {
             return Optional.of(states.apply(replicaId));
         }
 
-        /** The generator needs only the group's own state, so it looks at a copy without the services. */
-        @Override
-        public Optional<ByteString> anyCoreCommands() {
+        /** A copy of the group's own state, without the services. */
+        private BatchExecutor core() {
             BatchExecutor core =
                     new BatchExecutor(genesis.get(), new EnvelopeCheck(group(), Ed25519.fastest()), List.of());
             try {
@@ -334,6 +333,17 @@ final class FaultyLinks implements AutoCloseable {
             } catch (MalformedStateException e) {
                 throw new IllegalStateException("expected a replica's own state to restore", e);
             }
+            return core;
+        }
+
+        @Override
+        public long freshOperation() {
+            return core().firstFreeOperation(identity().id());
+        }
+
+        @Override
+        public Optional<ByteString> anyCoreCommands() {
+            BatchExecutor core = core();
             CoreCommandGenerator generator = new CoreCommandGenerator(
                     replicaRandom,
                     new ReplayMaterial(replicaRandom),

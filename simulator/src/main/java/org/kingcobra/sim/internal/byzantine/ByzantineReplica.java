@@ -243,6 +243,11 @@ public final class ByzantineReplica {
             return Optional.empty();
         }
 
+        /** The first operation number that the replica's key has not spent; 1 if the group's state cannot be seen. */
+        default long freshOperation() {
+            return 1;
+        }
+
         /** The number of messages that were sent so far. */
         long said();
 

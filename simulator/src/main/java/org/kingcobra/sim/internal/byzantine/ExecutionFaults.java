@@ -180,6 +180,7 @@ final class ExecutionFaults {
         private final BehaviorContext context;
         private final EnvelopeSigner signer;
         private long readings;
+        private long operation;
 
         FalseTime(BehaviorContext context) {
             this.context = context;
@@ -190,10 +191,11 @@ final class ExecutionFaults {
         public void takeInitiative() {
             if (readings < READINGS_MAX) {
                 readings++;
+                operation = Math.max(operation + 1, context.environment.freshOperation());
                 long micros = context.random.pick(List.of(0L, 1L, 1L << 53, Long.MAX_VALUE, Long.MIN_VALUE, -1L));
                 ByteString reading = CoreCommands.clockReading(micros);
                 context.environment.request(
-                        signer.sign(readings, readings, List.of(new RequestedOperation(CoreCommands.TAG, reading))));
+                        signer.sign(operation, operation, List.of(new RequestedOperation(CoreCommands.TAG, reading))));
             }
         }
     }

@@ -246,6 +246,11 @@ final class ByzantineReplicas {
             return group.rogueCommands().envelopeOf(identity());
         }
 
+        @Override
+        public long freshOperation() {
+            return group.freshOperation(identity().id());
+        }
+
         private void transmit(int to, SimMessage message) {
             if (to != replicaId) {
                 said++;

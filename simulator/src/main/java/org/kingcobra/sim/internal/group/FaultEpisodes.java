@@ -38,8 +38,8 @@ public final class FaultEpisodes {
     /** The links between episodes lose one message in 300. */
     private static final LinkPolicy CALM = new LinkPolicy(200, 300, 3_333, 0, 0);
     /**
-     * These need simulated clients, or the common model of core commands. A script signs all clock readings itself, so the
-     * group would drop those of {@code FALSE_TIME} as spent.
+     * These need simulated clients, or the common model of core commands. A script signs all clock readings itself, so those
+     * of {@code FALSE_TIME} would take its operation numbers.
      */
     private static final Set<Behavior> UNSUPPORTED = Sets.immutableEnumSet(
             Behavior.FALSE_REPLIES,
