@@ -1,7 +1,5 @@
 package org.kingcobra.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.nio.file.Path;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
@@ -14,8 +12,7 @@ public final class StandardGroup {
     private StandardGroup() {}
 
     public static LoopbackGroup initAndStart(Path folder) throws UsageException {
-        CommandRun init = CommandRun.of("init", "--dir=" + folder, "--hosts=" + FreeAddresses.hosts(4));
-        assertEquals(0, init.status(), init::toString);
+        CommandRun.succeed("init", "--dir=" + folder, "--hosts=" + FreeAddresses.hosts(4));
         return start(folder, 4, ReplicaOptions.DEFAULT);
     }
 

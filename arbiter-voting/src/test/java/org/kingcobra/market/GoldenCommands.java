@@ -10,14 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.OperationId;
-import org.kingcobra.bft.ReplicaFault;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
@@ -44,6 +39,7 @@ import org.kingcobra.market.MarketCommands.ReplyToRequest;
 import org.kingcobra.market.MarketCommands.Subscribe;
 import org.kingcobra.market.MarketCommands.Unsubscribe;
 import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.testing.StubClient;
 
 /** One example of every command as the client writes it. */
 final class GoldenCommands {
@@ -117,57 +113,11 @@ final class GoldenCommands {
     private static void put(
             Map<String, ByteString> commands, String name, Function<Client, CompletableFuture<?>> call) {
         AtomicReference<ByteString> written = new AtomicReference<>(ByteString.EMPTY);
-        CompletableFuture<?> unanswered = call.apply(new Recorder(written));
-        check(!unanswered.isDone(), "%s was answered", name);
-        commands.put(name, written.get());
-    }
-
-    /** Records the last submitted payload, and never answers. */
-    private record Recorder(AtomicReference<ByteString> written) implements Client {
-        @Override
-        public ClientId id() {
-            return BUYER;
-        }
-
-        @Override
-        public Digest groupId() {
-            return Digest.ZERO;
-        }
-
-        @Override
-        public CompletableFuture<Reply> submit(int service, ByteString payload) {
+        CompletableFuture<?> unanswered = call.apply(new StubClient(BUYER, Digest.ZERO, (service, payload) -> {
             written.set(payload);
             return new CompletableFuture<>();
-        }
-
-        @Override
-        public Reply execute(int service, ByteString payload) {
-            throw new UnsupportedOperationException("nothing answers here");
-        }
-
-        @Override
-        public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-            return submit(service, query);
-        }
-
-        @Override
-        public CompletableFuture<Reply> retry(OperationId operation) {
-            throw new UnsupportedOperationException("nothing answers here");
-        }
-
-        @Override
-        public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-            throw new UnsupportedOperationException("nothing is published here");
-        }
-
-        @Override
-        public List<ReplicaFault> faults() {
-            return List.of();
-        }
-
-        @Override
-        public void close() {
-            // There is nothing to close.
-        }
+        }));
+        check(!unanswered.isDone(), "%s was answered", name);
+        commands.put(name, written.get());
     }
 }

@@ -18,14 +18,15 @@ import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Wallet;
 import org.kingcobra.market.MarketCommands.ReplyToRequest;
+import org.kingcobra.testing.FailingClient;
 
 /** The wallet records orders as it records payments. */
 class OrderMemoryTest {
     private final MarketBench bench = MarketBench.withSally();
     private final List<ByteString> disk = new ArrayList<>();
 
-    private UnreliableClient program() {
-        UnreliableClient client = new UnreliableClient(bench.harness, BELLA);
+    private FailingClient program() {
+        FailingClient client = new FailingClient(bench.harness, BELLA).losingEvents();
         Wallet.open(client, new ClientMemory() {
             @Override
             public List<ByteString> read() {
@@ -48,13 +49,13 @@ class OrderMemoryTest {
 
     @Test
     void aBuyerWhoseProgramStartsAgainAfterAnUnansweredOrderOrdersOnce() {
-        UnreliableClient client = program();
+        FailingClient client = program();
         PurchaseOrder order = bench.haircut(1);
         client.losesAnswer = true;
         assertThrows(
                 CompletionException.class,
                 () -> new MarketClient(client).request(order).join());
-        UnreliableClient restarted = program();
+        FailingClient restarted = program();
         assertEquals(7, new MacClient(restarted).coins().join().orThrow().size());
         MarketClient.Settled settled =
                 new MarketClient(restarted).settle().join().orThrow().get(0);
@@ -67,7 +68,7 @@ class OrderMemoryTest {
 
     @Test
     void anOrderThatWasNeverSentIsNotMadeLaterAndItsCoinsAreFree() {
-        UnreliableClient client = program();
+        FailingClient client = program();
         MarketClient bella = new MarketClient(client);
         client.refusal = Optional.of(new GroupStoppedException("three replicas have stopped"));
         assertThrows(GroupStoppedException.class, () -> bella.request(bench.haircut(1)));
@@ -79,7 +80,7 @@ class OrderMemoryTest {
     /** The retry is not sent, but the first attempt may still be in flight. */
     @Test
     void anOrderWhoseOutcomeIsOpenKeepsItsCoins() {
-        UnreliableClient client = program();
+        FailingClient client = program();
         MarketClient bella = new MarketClient(client);
         PurchaseOrder order = bench.haircut(1);
         client.losesAnswer = true;

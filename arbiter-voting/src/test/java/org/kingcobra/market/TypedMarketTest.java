@@ -31,6 +31,7 @@ import org.kingcobra.market.MarketCommands.ReplyToRequest;
 import org.kingcobra.market.ServiceRequest.RequestState;
 import org.kingcobra.market.typed.RequestSchema;
 import org.kingcobra.market.typed.TypedMarket;
+import org.kingcobra.testing.FailingClient;
 
 /** A request type has a schema and a handler. */
 class TypedMarketTest {
@@ -186,9 +187,10 @@ class TypedMarketTest {
 
     @Test
     void pollsMakeUpForLostEventsAndALostReplyAndThenEnd() {
-        UnreliableClient deafSeller = new UnreliableClient(bench.harness, SALLY);
+        FailingClient deafSeller = new FailingClient(bench.harness, SALLY).losingEvents();
         Client.Subscription serving = serve(market(deafSeller), 30, city -> HOT);
-        var waiting = market(new UnreliableClient(bench.harness, BELLA)).buy(WEATHER, CHENNAI, 30);
+        var waiting =
+                market(new FailingClient(bench.harness, BELLA).losingEvents()).buy(WEATHER, CHENNAI, 30);
         deafSeller.refusal = Optional.of(new GroupStoppedException("three replicas have stopped"));
         poll();
         assertFalse(waiting.isDone());

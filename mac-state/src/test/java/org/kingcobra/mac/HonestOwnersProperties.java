@@ -12,21 +12,16 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.ClientMemory;
-import org.kingcobra.bft.OperationId;
-import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -34,6 +29,7 @@ import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 import org.kingcobra.mac.MacTransaction.Moves;
+import org.kingcobra.testing.StubClient;
 
 /**
  * An owner pays with two independent devices. They may crash before or after a payment is recorded, sent, executed or
@@ -88,25 +84,8 @@ class HonestOwnersProperties {
         }
 
         /** A connection that may lose a message, or deliver it late. */
-        private final class Line implements Client {
-            private final Identity identity;
-
-            Line(Identity identity) {
-                this.identity = identity;
-            }
-
-            @Override
-            public ClientId id() {
-                return identity.id();
-            }
-
-            @Override
-            public Digest groupId() {
-                return ServiceHarness.groupId();
-            }
-
-            @Override
-            public CompletableFuture<Reply> submit(int service, ByteString payload) {
+        private Client line(Identity identity) {
+            return new StubClient(identity.id(), ServiceHarness.groupId(), (service, payload) -> {
                 mayCrash();
                 if (isCalm || random.nextInt(20) > 0) {
                     Reply reply = ledger.execute(identity.id(), new RequestedOperation(service, payload));
@@ -115,35 +94,7 @@ class HonestOwnersProperties {
                 }
                 late.add(() -> ledger.execute(identity.id(), new RequestedOperation(service, payload)));
                 return CompletableFuture.failedFuture(new IllegalStateException("no answer"));
-            }
-
-            @Override
-            public Reply execute(int service, ByteString payload) {
-                return submit(service, payload).join();
-            }
-
-            @Override
-            public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-                return submit(service, query);
-            }
-
-            @Override
-            public CompletableFuture<Reply> retry(OperationId operation) {
-                throw new UnsupportedOperationException("a wallet settles instead");
-            }
-
-            @Override
-            public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-                throw new UnsupportedOperationException("a wallet listens to nothing");
-            }
-
-            @Override
-            public List<ReplicaFault> faults() {
-                return List.of();
-            }
-
-            @Override
-            public void close() {}
+            });
         }
 
         /** One device: its disk, and the program that runs on it until it crashes. */
@@ -157,7 +108,7 @@ class HonestOwnersProperties {
             private final Set<String> noted = new TreeSet<>();
 
             private MacClient start() {
-                Line line = new Line(OWNER);
+                Client line = line(OWNER);
                 Wallet.open(line, disk);
                 return new MacClient(line);
             }
@@ -291,7 +242,7 @@ class HonestOwnersProperties {
         private void giveBack() {
             isCalm = true;
             for (Identity shop : List.of(SHOP, OTHER_SHOP)) {
-                for (MacCoin coin : new MacClient(new Line(shop)).coins().join().orThrow()) {
+                for (MacCoin coin : new MacClient(line(shop)).coins().join().orThrow()) {
                     boolean isPayment = shop.equals(SHOP)
                             && ledger.ledger.path(coin.id()).holders().get(1).equals(OWNER.id());
                     received += isPayment ? 1 : 0;
@@ -324,8 +275,7 @@ class HonestOwnersProperties {
 
         private MacCoin freeCoinOfTheCheat() {
             isCalm = true;
-            MacCoin coin =
-                    new MacClient(new Line(CHEAT)).coins().join().orThrow().get(0);
+            MacCoin coin = new MacClient(line(CHEAT)).coins().join().orThrow().get(0);
             isCalm = false;
             return coin;
         }

@@ -37,6 +37,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.MacClient.Outcome;
 import org.kingcobra.mac.MacClient.Settled;
 import org.kingcobra.mac.MacTransaction.Moves;
+import org.kingcobra.testing.FailingClient;
 
 class WalletTest {
     /** A disk that works. */

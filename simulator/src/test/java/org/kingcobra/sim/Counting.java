@@ -16,6 +16,11 @@ public class Counting implements StateMachine {
     }
 
     @Override
+    public Reply read(ByteString query) {
+        return Reply.done(Long.toString(count));
+    }
+
+    @Override
     public ByteString snapshot() {
         return ByteString.copyFromUtf8(Long.toString(count));
     }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.NetworkInterface;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.testing.ChildJvm;
+import org.kingcobra.testing.Programs;
 
 /** A group in a network namespace of its own, where the kernel drops packets and nothing closes a connection. */
 class NetworkNamespaceIT {
@@ -28,14 +28,11 @@ class NetworkNamespaceIT {
                 shell("unshare -Urn sh -c '" + SETUP + "'") == 0,
                 "network namespaces are not permitted here, or unshare, ip or tc is missing");
 
-        Process inside = ChildJvm.quick()
+        ProcessBuilder inside = ChildJvm.quick()
                 .under("unshare", "-Urn", "sh", "-c", SETUP + " && exec \"$@\"", "sh")
-                .command(Inside.class, folder)
-                .redirectErrorStream(true)
-                .start();
+                .command(Inside.class, folder);
 
-        String output = new String(inside.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, inside.waitFor(), output);
+        Programs.run(0, inside);
     }
 
     private static int shell(String command) throws IOException, InterruptedException {

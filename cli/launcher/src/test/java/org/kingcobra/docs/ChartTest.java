@@ -1,6 +1,5 @@
 package org.kingcobra.docs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.testing.Programs;
 
 /** Renders the Helm chart. The release check {@code .ci/kubernetes} runs it on a kubelet. */
 @Tag("full")
@@ -52,7 +52,7 @@ class ChartTest {
     private static String whole = "";
 
     @BeforeAll
-    static void renderAllFeatures() throws IOException, InterruptedException {
+    static void renderAllFeatures() throws IOException {
         assumeTrue(
                 Splitter.on(File.pathSeparator)
                         .splitToStream(System.getenv().getOrDefault("PATH", ""))
@@ -74,16 +74,9 @@ class ChartTest {
                 values);
     }
 
-    private static String output(int status, ProcessBuilder command) throws IOException, InterruptedException {
-        Process process = command.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(status, process.waitFor(), output);
-        return output;
-    }
-
     /** Drops Helm's log, which precedes the first document. */
-    private static String render(String values) throws IOException, InterruptedException {
-        String output = output(0, helm(values));
+    private static String render(String values) throws IOException {
+        String output = Programs.run(0, helm(values));
         return output.substring(output.indexOf("---\n"));
     }
 
@@ -167,7 +160,7 @@ class ChartTest {
     }
 
     @Test
-    void otherPartiesReachAReplicaBeforeItIsReadyButNeverItsMonitor() throws IOException, InterruptedException {
+    void otherPartiesReachAReplicaBeforeItIsReadyButNeverItsMonitor() throws IOException {
         String yaml = render(
                 "replica.service.type=LoadBalancer,networkPolicy.replicaFrom[0].ipBlock.cidr=192.0.2.0/24,networkPolicy.monitorFrom=null");
         var service = parse(yaml, Service.class).get(0).getSpec();
@@ -188,7 +181,7 @@ class ChartTest {
     }
 
     @Test
-    void allVolumesSurviveAnUninstallAndMaintenanceMountsThem() throws IOException, InterruptedException {
+    void allVolumesSurviveAnUninstallAndMaintenanceMountsThem() throws IOException {
         String yaml = render("backup.enabled=true,replica.maintenance=true");
         List<String> kept = parse(yaml, PersistentVolumeClaim.class).stream()
                 .map(PersistentVolumeClaim::getMetadata)
@@ -210,7 +203,7 @@ class ChartTest {
     }
 
     @Test
-    void theCustomaryValuesReachEachPodAndKeepTheReplicasApart() throws IOException, InterruptedException {
+    void theCustomaryValuesReachEachPodAndKeepTheReplicasApart() throws IOException {
         String yaml = render(String.join(
                 ",",
                 FEATURES,
@@ -251,10 +244,9 @@ class ChartTest {
     }
 
     @Test
-    void fourInstancesInAnUmbrellaChartShareNoObjectAndNoPod(@TempDir Path umbrella)
-            throws IOException, InterruptedException {
+    void fourInstancesInAnUmbrellaChartShareNoObjectAndNoPod(@TempDir Path umbrella) throws IOException {
         Files.createDirectory(umbrella.resolve("charts"));
-        output(0, new ProcessBuilder("helm", "package", "../../docs/deploy/chart", "-d", umbrella + "/charts"));
+        Programs.run(0, new ProcessBuilder("helm", "package", "../../docs/deploy/chart", "-d", umbrella + "/charts"));
         StringBuilder chart = new StringBuilder("apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies:\n");
         ProcessBuilder helm = new ProcessBuilder(
                 "helm",
@@ -269,7 +261,7 @@ class ChartTest {
             helm.command().add("--set=" + alias + "." + values.replace(",", "," + alias + "."));
         }
         Files.writeString(umbrella.resolve("Chart.yaml"), chart);
-        String output = output(0, helm);
+        String output = Programs.run(0, helm);
         String yaml = output.substring(output.indexOf("---\n"));
 
         List<String> objects = documents(yaml)
@@ -294,7 +286,7 @@ class ChartTest {
     }
 
     @Test
-    void aVolumeMayHaveAFractionalSize() throws IOException, InterruptedException {
+    void aVolumeMayHaveAFractionalSize() throws IOException {
         assertTrue(render("history.persistence.size=1.5Ti,history.maxSize=1Ti").contains("1.5Ti"));
     }
 
@@ -311,12 +303,12 @@ class ChartTest {
     @ParameterizedTest
     @CsvSource({"0, false", "1, true"})
     void onlyASuccessfulBackupDisplacesTheOldest(int status, boolean isOldestKept, @TempDir Path folder)
-            throws IOException, InterruptedException {
+            throws IOException {
         Path oldest = Files.createFile(folder.resolve("20010101T000000Z.backup"));
         Path newer = Files.createFile(folder.resolve("20020101T000000Z.backup"));
         List<String> command = new ArrayList<>(container(pods(whole).get(1)).getCommand());
         command.set(2, "kingcobra() { touch unfinished; return " + status + "; }\n" + command.get(2));
-        String log = output(status, new ProcessBuilder(command).directory(folder.toFile()));
+        String log = Programs.run(status, new ProcessBuilder(command).directory(folder.toFile()));
         assertEquals(isOldestKept, Files.exists(oldest), log);
         assertTrue(Files.exists(newer), log);
     }
@@ -346,9 +338,8 @@ class ChartTest {
             backup.schedule=3 25 * * *                    | schedule
             gateway.enabled=true,gateway.existingSecret=a | gateway.tlsSecret is missing
             """)
-    void aBadValueFailsBeforeAnythingIsInstalled(String values, String message)
-            throws IOException, InterruptedException {
-        String output = output(1, helm(values));
+    void aBadValueFailsBeforeAnythingIsInstalled(String values, String message) throws IOException {
+        String output = Programs.run(1, helm(values));
         assertTrue(output.contains(message), output);
     }
 }

@@ -10,12 +10,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.launcher.EngineFilter;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -25,20 +22,14 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
+import org.kingcobra.testing.Programs;
 
 /** An example with the folder layout of Maven, compiled against the class path of this build. */
 final class CompiledExample implements AutoCloseable {
     private final URLClassLoader loader;
 
     CompiledExample(Path sources, Path classes) throws IOException {
-        Stream<String> options =
-                Stream.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString());
-        try (Stream<Path> files = Files.walk(sources)) {
-            String[] arguments = Stream.concat(
-                            options, files.map(Path::toString).filter(file -> file.endsWith(".java")))
-                    .toArray(String[]::new);
-            assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments));
-        }
+        Programs.javac(sources, classes);
         loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, CompiledExample.class.getClassLoader());
     }
 

@@ -1,14 +1,12 @@
 package org.kingcobra.docs;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.reflect.Constructor;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +18,7 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.exchange.StockExchange;
+import org.kingcobra.testing.Programs;
 
 /** A replica checks only a user's services, so this test checks those that we ship. */
 @Tag("full")
@@ -34,15 +33,7 @@ class DeterministicServicesTest {
     @ParameterizedTest
     @CsvSource({"Hoarder.java, Hoarder", "invoices/Invoices.java, Invoices"})
     void anExamplePasses(String file, String name, @TempDir Path classes) throws Exception {
-        String[] options = {
-            "-proc:none",
-            "-cp",
-            System.getProperty("java.class.path"),
-            "-d",
-            classes.toString(),
-            "../../docs/examples/" + file
-        };
-        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
+        Programs.javac(Path.of("../../docs/examples", file), classes);
         try (URLClassLoader loader = new URLClassLoader(
                 new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
             Constructor<?> constructor = loader.loadClass(name).getDeclaredConstructor(Definition.class);

@@ -15,11 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kingcobra.testing.Programs;
 import org.kingcobra.testing.ShareOfTries;
 
 /** Each program in {@code docs/examples} is short, uses the public API alone, and prints the output in its comments. */
@@ -43,10 +43,7 @@ class ExamplesTest {
         assertTrue(source.lines().count() <= 50);
         assertFalse(source.contains(".internal."));
         assertTrue(Files.readString(example.resolveSibling("README.md")).contains("(" + file + ")"));
-        String[] options = {
-            "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString(), example.toString()
-        };
-        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
+        Programs.javac(example, classes);
         assertEquals(
                 PRINTS.matcher(source).results().map(line -> line.group(1)).toList(),
                 output(classes, file.replace(".java", "")));

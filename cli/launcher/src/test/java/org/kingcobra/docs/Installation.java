@@ -8,13 +8,13 @@ import com.google.common.io.RecursiveDeleteOption;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.spi.ToolProvider;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.testing.ChildJvm;
+import org.kingcobra.testing.Programs;
 
 /** The scripts of the server's archive over this test's class path. The tests of a process share its class-data archive. */
 final class Installation {
@@ -40,9 +40,7 @@ final class Installation {
         addJars(Files.createDirectory(home.resolve("lib")));
         ProcessBuilder firstUse = new ProcessBuilder(bin.resolve("kingcobra").toString(), "client", "--help");
         firstUse.environment().put("JAVA_HOME", ChildJvm.HOME);
-        Process process = firstUse.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.onExit().join().exitValue(), output);
+        Programs.run(0, firstUse);
         return bin.resolve("kingcobra");
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.testing.Programs;
 
 /**
  * Tests when {@code ./kingcobra} builds, and its messages. Scripts stand in for Maven and Java, and leave the same
@@ -53,15 +53,12 @@ class LauncherTest {
         assertTrue(file.toFile().setExecutable(true));
     }
 
-    private String run(int status) throws IOException, InterruptedException {
+    private String run(int status) throws IOException {
         ProcessBuilder command =
                 new ProcessBuilder(checkout.resolve("kingcobra").toString(), "demo");
-        command.redirectErrorStream(true).environment().remove("JAVA_HOME");
+        command.environment().remove("JAVA_HOME");
         command.environment().merge("PATH", checkout.resolve("bin").toString(), (path, bin) -> bin + ":" + path);
-        Process process = command.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(status, process.waitFor(), output);
-        return output;
+        return Programs.run(status, command);
     }
 
     @Test

@@ -72,6 +72,7 @@ import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.server.KingCobra;
+import org.kingcobra.testing.Programs;
 import picocli.CommandLine;
 
 /** The promises of docs/how-to/bridge-mqtt.md, with a real broker. */
@@ -187,12 +188,7 @@ public final class MqttBridgeIT {
     }
 
     private void shell(String script) throws IOException {
-        Process bash = new ProcessBuilder("bash", "-ec", script)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, bash.onExit().join().exitValue(), output);
+        Programs.run(0, new ProcessBuilder("bash", "-ec", script).directory(folder.toFile()));
     }
 
     @Test

@@ -3,18 +3,15 @@ package org.kingcobra.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.cli.CommandRun.succeed;
 
 import com.google.common.base.Splitter;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.cli.ExitCode;
-import org.kingcobra.launcher.Launcher;
 
 /** Runs the commands in the README of {@code docs/examples}. */
 class ReadmeCommandsTest {
@@ -74,14 +71,9 @@ class ReadmeCommandsTest {
 
     /** Resolves paths against the repository's root, where the user runs the commands. */
     private static String run(String command) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        String[] arguments = Splitter.on(' ')
+        return succeed(Splitter.on(' ')
                 .splitToStream(command)
                 .map(word -> word.startsWith("docs/") ? ROOT.resolve(word).toString() : word)
-                .toArray(String[]::new);
-        int status = Launcher.COMMANDS.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
-        assertEquals(ExitCode.OK, status, err::toString);
-        return out.toString();
+                .toArray(String[]::new));
     }
 }

@@ -49,6 +49,7 @@ import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.testing.TestStorage;
 
 /** One fixed value of everything that replicas send or store. */
 final class FormatSamples {
@@ -171,8 +172,8 @@ final class FormatSamples {
     }
 
     /** A log with every kind of record, and a snapshot. */
-    static MapStorage folder(FormatVersion version) {
-        MapStorage storage = new MapStorage();
+    static TestStorage folder(FormatVersion version) {
+        TestStorage storage = new TestStorage();
         ReplicaLog log = ReplicaLog.open(storage, LOG.writing(version)).log();
         log.beginIncarnation(Digest.of(TEXT).bytes(), Durability.DURABLE);
         records().forEach(log::append);

@@ -75,6 +75,7 @@ import org.kingcobra.market.LegacyImport.LegacyMessage;
 import org.kingcobra.market.MessageHeader;
 import org.kingcobra.market.MessageId;
 import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.testing.TestStorage;
 
 /** Our decoders. Each must return for any bytes, or throw only its documented exceptions. */
 public enum FuzzTarget {
@@ -113,7 +114,7 @@ public enum FuzzTarget {
 
     private static final SignatureCheck ANY_SIGNATURE = (key, digest, signature) -> true;
     private static final OfflineVerifier VERIFIER = new OfflineVerifier(FormatSamples.GENESIS, ANY_SIGNATURE);
-    private static final MapStorage FOLDER = FormatSamples.folder(FormatVersion.NEWEST);
+    private static final TestStorage FOLDER = FormatSamples.folder(FormatVersion.NEWEST);
     private static final StateImage IMAGE = FormatSamples.state();
     private static final StoredTiles FILES = FormatSamples.tiles();
 
@@ -220,7 +221,7 @@ public enum FuzzTarget {
         for (Map.Entry<String, ByteString> file : FOLDER.files.entrySet()) {
             for (ByteString content :
                     List.of(reframed(file.getValue(), bytes), file.getValue().concat(bytes))) {
-                MapStorage storage = new MapStorage();
+                TestStorage storage = new TestStorage();
                 storage.files.putAll(FOLDER.files);
                 storage.files.put(file.getKey(), content);
                 try {

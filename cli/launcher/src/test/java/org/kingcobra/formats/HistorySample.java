@@ -1,15 +1,13 @@
 package org.kingcobra.formats;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.cli.CommandRun.succeed;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,10 +26,8 @@ import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.launcher.Launcher;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -110,17 +106,11 @@ final class HistorySample {
     }
 
     private static String run(Path folder, String line) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int status = Launcher.COMMANDS.run(
-                new PrintWriter(out),
-                new PrintWriter(err),
-                Splitter.on(' ')
-                        .splitToStream(line)
-                        .map(word -> word.replace("~", folder.toString()))
-                        .toArray(String[]::new));
-        assertEquals(ExitCode.OK, status, line + ": " + err);
-        return out.toString().strip();
+        String[] arguments = Splitter.on(' ')
+                .splitToStream(line)
+                .map(word -> word.replace("~", folder.toString()))
+                .toArray(String[]::new);
+        return succeed(arguments).strip();
     }
 
     static void record(Path folder, Path kept) throws IOException, InterruptedException, UsageException {

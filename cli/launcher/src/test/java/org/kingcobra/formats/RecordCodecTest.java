@@ -33,7 +33,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Since;
+import org.kingcobra.testing.Programs;
 
 /** The types and values that the record codec refuses, and its memory for the largest requests. */
 class RecordCodecTest {
@@ -163,10 +163,7 @@ class RecordCodecTest {
                 @Metadata final class Plain implements Shape {}
                 @Metadata record Withdraw(String from, long amount) { long component2_hash() { return amount; } }
                 """);
-        assertEquals(
-                0,
-                ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-d", folder.toString(), source.toString()));
+        Programs.javac(source, folder);
         // Java cannot spell the name that Kotlin gives this method.
         Path compiled = folder.resolve("kotlin/Withdraw.class");
         Files.writeString(

@@ -3,10 +3,8 @@ package org.kingcobra.launcher;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,17 +33,7 @@ class OtherMachinesTest {
     }
 
     private CommandRun runElsewhere(String option, List<String> arguments) throws IOException, InterruptedException {
-        Path out = folder.resolve("out.txt");
-        Path err = folder.resolve("err.txt");
-
-        Process machine = ChildJvm.plain(option)
-                .command(Launcher.class, arguments.toArray())
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile())
-                .start();
-        if (!machine.waitFor(MINUTES_MAX, TimeUnit.MINUTES)) {
-            machine.destroyForcibly().waitFor();
-        }
-        return new CommandRun(machine.exitValue(), Files.readString(out), Files.readString(err));
+        ProcessBuilder machine = ChildJvm.plain(option).command(Launcher.class, arguments.toArray());
+        return CommandRun.ofChild(machine, folder, MINUTES_MAX);
     }
 }

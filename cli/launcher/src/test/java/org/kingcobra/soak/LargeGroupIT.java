@@ -3,6 +3,7 @@ package org.kingcobra.soak;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.cli.CommandRun.succeed;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -31,8 +32,6 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.cli.CommandRun;
-import org.kingcobra.cli.ExitCode;
 import org.kingcobra.soak.ReplicaProcess.Metrics;
 import org.kingcobra.soak.VersionedRows.Count;
 import org.kingcobra.soak.VersionedRows.Fill;
@@ -287,11 +286,6 @@ class LargeGroupIT {
 
     private void awaitSecond(double second) {
         Awaitility.await().forever().until(() -> seconds() >= second);
-    }
-
-    private static void succeed(String... arguments) {
-        CommandRun run = CommandRun.of(arguments);
-        assertEquals(ExitCode.OK, run.status(), run::toString);
     }
 
     private double seconds() {

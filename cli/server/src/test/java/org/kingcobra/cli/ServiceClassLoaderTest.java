@@ -13,9 +13,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.testing.Programs;
 
 class ServiceClassLoaderTest {
     @TempDir
@@ -25,19 +25,7 @@ class ServiceClassLoaderTest {
         Path source = Files.writeString(
                 classes.resolve(name + ".java"),
                 "package " + packageName + "; public class " + name + " {" + body + "}");
-        assertEquals(
-                0,
-                ToolProvider.getSystemJavaCompiler()
-                        .run(
-                                null,
-                                null,
-                                null,
-                                "-proc:none",
-                                "-cp",
-                                classes.toString(),
-                                "-d",
-                                classes.toString(),
-                                source.toString()));
+        Programs.javac(source, classes, "-cp", classes.toString());
     }
 
     private ClassLoader loader() throws UsageException {

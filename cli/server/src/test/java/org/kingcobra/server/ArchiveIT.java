@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.Programs;
 
 /** Unpacks the server's archive and runs a group with nothing else. */
 @Timeout(300)
@@ -58,14 +59,8 @@ class ArchiveIT {
 
     ArchiveIT(@TempDir Path folder) throws IOException, InterruptedException {
         this.folder = folder;
-        output(new ProcessBuilder("tar", "-xzf", System.getProperty("kingcobra.archive"), "-C", folder.toString()));
-    }
-
-    private static String output(ProcessBuilder command) throws IOException, InterruptedException {
-        Process process = command.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), output);
-        return output;
+        Programs.run(
+                0, new ProcessBuilder("tar", "-xzf", System.getProperty("kingcobra.archive"), "-C", folder.toString()));
     }
 
     private ProcessBuilder kingcobra(String arguments) {
@@ -120,7 +115,7 @@ class ArchiveIT {
     @Test
     void aReplicaOfTheArchiveServesClientsMetricsAndTheConsole() throws IOException, InterruptedException {
         List<String> hosts = Splitter.on(',').splitToList(FreeAddresses.hosts(2));
-        output(kingcobra("init --dir . --replicas 1 --hosts " + hosts.get(0)));
+        Programs.run(0, kingcobra("init --dir . --replicas 1 --hosts " + hosts.get(0)));
         ProcessBuilder debugged = kingcobra("replica --config group.yaml --id 0 --monitor " + hosts.get(1));
         debugged.environment().put("KINGCOBRA_LOG", "debug");
         Process replica = debugged.redirectErrorStream(true)
@@ -129,7 +124,7 @@ class ArchiveIT {
         try {
             assertEquals(
                     "minted=3 to=alice coins=1-2\n",
-                    output(kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));
+                    Programs.run(0, kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));
             String scraped = get("http://" + hosts.get(1) + "/metrics");
             assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
             checkConsole();
@@ -163,7 +158,7 @@ class ArchiveIT {
     private void checkClassData() throws IOException, InterruptedException {
         ProcessBuilder call = kingcobra("client --config group.yaml --timeout 120 --as alice call mac.Reap {}");
         call.environment().put("KINGCOBRA_JAVA_OPTIONS", "-Xlog:class+load:file=loaded");
-        assertEquals("0\n", output(call));
+        assertEquals("0\n", Programs.run(0, call));
         checkShared("loaded", "ClientCommand", "SslHandler", "BouncyCastleProvider");
     }
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.testing.Programs;
 
 /** When the script makes and uses a class-data archive. A script stands in for Java; {@link ArchiveIT} has the real one. */
 @DisabledOnOs(OS.WINDOWS)
@@ -73,10 +73,7 @@ class ClassDataTest {
         ProcessBuilder command = new ProcessBuilder(home + "/bin/kingcobra", name).directory(home.toFile());
         command.environment().put("JAVA_HOME", home.toString());
         command.environment().putAll(environment);
-        Process process = command.redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.onExit().join().exitValue(), output);
-        return output.strip();
+        return Programs.run(0, command).strip();
     }
 
     private Path onlyEntry() throws IOException {

@@ -1,7 +1,5 @@
 package org.kingcobra.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,17 +7,15 @@ import java.util.Locale;
 import java.util.TimeZone;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.testing.ChildJvm;
+import org.kingcobra.testing.Programs;
 
 class HostDefaultsIT {
     @Test
-    void theServerIgnoresTheLocaleAndTimeZoneOfItsHost() throws IOException, InterruptedException {
-        Process process = ChildJvm.quick("-Duser.language=tr", "-Duser.timezone=Asia/Tokyo")
-                .command(PrintsDefaults.class, "replica", "--help")
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    void theServerIgnoresTheLocaleAndTimeZoneOfItsHost() throws IOException {
+        ProcessBuilder server = ChildJvm.quick("-Duser.language=tr", "-Duser.timezone=Asia/Tokyo")
+                .command(PrintsDefaults.class, "replica", "--help");
+        String output = Programs.run(0, server);
 
-        assertEquals(0, process.waitFor(), output);
         assertTrue(output.contains("defaults: und UTC"), output);
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.cli.CommandRun.succeed;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,11 +78,6 @@ class SupervisedReplicaIT {
             awaitLive("left");
             assertTrue(restarted.isAlive(), "it idles even if another replica has its id");
         }
-    }
-
-    private static void succeed(String... arguments) {
-        CommandRun run = CommandRun.of(arguments);
-        assertEquals(ExitCode.OK, run.status(), run::toString);
     }
 
     private Process start(Path config) throws IOException {

@@ -30,7 +30,6 @@ import java.util.function.Supplier;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.tools.JavaCompiler;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +45,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.testing.Programs;
 
 /** Simulation tests as JUnit runs them: anything that differs between processes differs between replicas. */
 @Tag("full")
@@ -230,9 +230,7 @@ class IsolatingClassLoaderTest extends ReportFixture {
                 + Stream.of(libraries)
                         .map(library -> File.pathSeparator + library)
                         .collect(Collectors.joining());
-        JavaCompiler compiler = javax.tools.ToolProvider.getSystemJavaCompiler();
-        String[] options = {"-proc:none", "-cp", classPath, "-d", classes.toString(), file.toString()};
-        assertEquals(0, compiler.run(null, null, null, options));
+        Programs.javac(file, classes, "-cp", classPath);
         return classes;
     }
 

@@ -31,13 +31,12 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.StateMachine;
+import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.fault.Behavior;
 
 /**
@@ -70,32 +69,6 @@ class FaultyReplicasIT {
 
     private int answered;
     private long longestNanos;
-
-    /** Counts the commands that it has executed. */
-    static final class Counting implements StateMachine {
-        private long count;
-
-        @Override
-        public Reply apply(Ordered command) {
-            count++;
-            return Reply.done(Long.toString(count));
-        }
-
-        @Override
-        public Reply read(ByteString query) {
-            return Reply.done(Long.toString(count));
-        }
-
-        @Override
-        public ByteString snapshot() {
-            return ByteString.copyFromUtf8(Long.toString(count));
-        }
-
-        @Override
-        public void restore(ByteString snapshot) {
-            count = Long.parseLong(snapshot.toStringUtf8());
-        }
-    }
 
     @ParameterizedTest
     @EnumSource

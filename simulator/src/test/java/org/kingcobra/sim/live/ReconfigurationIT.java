@@ -27,6 +27,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.verify.OfflineVerifier;
+import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.fault.Behavior;
 
 /** A real embedded group changes while a client counts. Each count must come once, in order, and be read back. */
@@ -38,7 +39,7 @@ class ReconfigurationIT {
             GroupOptions.DEFAULT
                     .withAuthority(admin.id())
                     .withClient(ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(1))),
-            Mount.of(FaultyReplicasIT.Counting::new));
+            Mount.of(Counting::new));
     private final ReplicaGroup group = replicas.group();
     private final GroupAuthority authority = new GroupAuthority(group.client(admin), Duration.ofMinutes(2));
     private final Client client = group.client(Identities.generate());

@@ -34,6 +34,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.http.HttpGateway;
+import org.kingcobra.testing.FileTrees;
 
 /** Builds the TypeScript client, and runs it in Node.js and Chromium behind a gateway that tampers. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -190,13 +191,9 @@ class TypeScriptClientIT {
         return report + "\n";
     }
 
-    private void copy(String... names) throws IOException {
+    private void copy(String... names) {
         for (String name : names) {
-            try (Stream<Path> files = Files.walk(SOURCES.resolve(name))) {
-                for (Path file : files.toList()) {
-                    Files.copy(file, folder.resolve(SOURCES.relativize(file)));
-                }
-            }
+            FileTrees.copy(SOURCES.resolve(name), folder.resolve(name));
         }
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +24,7 @@ import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.contract.Stateless;
 import org.kingcobra.bft.internal.util.EpochMicros;
 
 /** Agreed time never goes back, so a large jump needs consent. */
@@ -38,19 +37,11 @@ class ClockJumpTest {
 
     private final AtomicLong clock = new AtomicLong(START_MICROS);
 
-    private static final class TimeOfDay implements StateMachine {
+    private static final class TimeOfDay implements Stateless {
         @Override
         public Reply apply(Ordered command) {
             return Reply.done(Long.toString(command.agreedTimeMicros()));
         }
-
-        @Override
-        public ByteString snapshot() {
-            return ByteString.EMPTY;
-        }
-
-        @Override
-        public void restore(ByteString snapshot) {}
     }
 
     private ReplicaGroup start(int replicas, GroupOptions options, long confirmedMicros) {

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +34,7 @@ import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.FileTrees;
 import org.kingcobra.testing.ShareOfTries;
 
 class EmbeddedBackupsTest {
@@ -228,11 +228,7 @@ class EmbeddedBackupsTest {
         Path first = folder.resolve("first");
         Path second = folder.resolve("second");
         appendAndStop(first, "before the fork", group -> group.crash(0));
-        try (Stream<Path> files = Files.walk(first)) {
-            for (Path each : files.toList()) {
-                Files.copy(each, second.resolve(first.relativize(each)));
-            }
-        }
+        FileTrees.copy(first, second);
         appendAndStop(first, "before the checkpoint of a clean stop", group -> {});
         appendAndStop(second, "before a different checkpoint", group -> {});
         appendAndStop(second, "after it", group -> group.crash(0));

@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.testing.FileTrees.copy;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -101,6 +100,7 @@ class RedeployTest {
             ((EmbeddedGroup) group)
                     .replicas()
                     .get(0)
+                    // A copy of the files holds what a killed process would leave.
                     .inspectNode(node -> copy(folder.resolve("group"), folder.resolve("killed")));
         }
 
@@ -134,18 +134,6 @@ class RedeployTest {
                     List.of(".*stored other values.*"),
                     Backups.recover(from, 1, in("changed-" + source), release(10, true))
                             .warnings());
-        }
-    }
-
-    /** A copy of the files holds what a killed process would leave. */
-    private static Path copy(Path from, Path to) {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
-            return to;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

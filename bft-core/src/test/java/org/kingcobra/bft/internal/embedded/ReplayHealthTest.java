@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.embedded;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -18,23 +17,15 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.contract.Stateless;
 
 class ReplayHealthTest {
-    private record Observed(Runnable onCommand) implements StateMachine {
+    private record Observed(Runnable onCommand) implements Stateless {
         @Override
         public Reply apply(Ordered command) {
             onCommand.run();
             return Reply.done("");
         }
-
-        @Override
-        public ByteString snapshot() {
-            return ByteString.EMPTY;
-        }
-
-        @Override
-        public void restore(ByteString snapshot) {}
     }
 
     @Test

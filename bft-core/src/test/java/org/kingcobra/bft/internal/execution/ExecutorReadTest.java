@@ -11,7 +11,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
-import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.contract.Stateless;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
@@ -105,8 +105,7 @@ class ExecutorReadTest {
         }
     }
 
-    /** Has no state. */
-    private static final class Constant implements StateMachine {
+    private static final class Constant implements Stateless {
         @Override
         public Reply apply(Ordered command) {
             return Reply.DONE;
@@ -116,13 +115,5 @@ class ExecutorReadTest {
         public Reply read(ByteString query) {
             return Reply.done("42");
         }
-
-        @Override
-        public ByteString snapshot() {
-            return ByteString.EMPTY;
-        }
-
-        @Override
-        public void restore(ByteString snapshot) {}
     }
 }

@@ -1,13 +1,13 @@
 package org.kingcobra.bft.internal.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.bft.internal.log.FileStorageTest.sync;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -44,11 +44,5 @@ class DeviceSyncTest {
                 .map(path -> path.getFileName().toString())
                 .toList();
         assertEquals(List.of("new", "replica", "replica", "replica", "tiles", "partial", "ab"), synced);
-    }
-
-    private static void sync(FileStorage storage) {
-        CompletableFuture<Boolean> synced = new CompletableFuture<>();
-        storage.sync(() -> synced.complete(true), synced::completeExceptionally);
-        synced.join();
     }
 }

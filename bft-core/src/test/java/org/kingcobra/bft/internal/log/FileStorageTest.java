@@ -60,7 +60,7 @@ class FileStorageTest {
         storage.close();
     }
 
-    private static void sync(FileStorage storage) {
+    static void sync(FileStorage storage) {
         CompletableFuture<Boolean> synced = new CompletableFuture<>();
         storage.sync(() -> synced.complete(true), synced::completeExceptionally);
         synced.join();

@@ -3,11 +3,11 @@ package org.kingcobra.bft.internal.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.kingcobra.bft.internal.log.FileStorageTest.sync;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,11 +80,5 @@ class FullDiskIT {
         }
         sync(storage);
         return sequence;
-    }
-
-    private static void sync(FileStorage storage) {
-        CompletableFuture<Boolean> synced = new CompletableFuture<>();
-        storage.sync(() -> synced.complete(true), synced::completeExceptionally);
-        synced.join();
     }
 }

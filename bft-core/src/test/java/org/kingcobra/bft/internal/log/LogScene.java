@@ -9,6 +9,7 @@ import static org.kingcobra.bft.internal.log.Entries.wrote;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.testing.TestStorage;
 
 /** The log of one replica, on a disk whose faults are chosen by hand. */
 class LogScene {

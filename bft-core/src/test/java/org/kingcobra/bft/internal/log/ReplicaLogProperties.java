@@ -16,6 +16,7 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.RecoveryResult.Damage;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.testing.TestStorage;
 
 /** A log against a list, over writes, syncs, refusals and crashes; and against one fault in what was synced. */
 class ReplicaLogProperties {

@@ -22,6 +22,7 @@ import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.testing.TestStorage;
 
 /** The ring keeps a replica's newest votes after the log has dropped them, within its bound. */
 class VoteRingTest {

@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.Effect;
+import org.kingcobra.testing.TestStorage;
 
 /** Any mix of votes, decisions, syncs that begin and end, and a disk that is full for a while. */
 class WriteBarrierProperties {

@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.Effect;
+import org.kingcobra.testing.TestStorage;
 
 class WriteBarrierTest {
     private static final Effect WROTE = new Effect.Append(Entries.wrote(1));

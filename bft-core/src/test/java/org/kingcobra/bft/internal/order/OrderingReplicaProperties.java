@@ -2,41 +2,36 @@ package org.kingcobra.bft.internal.order;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.order.TestReplica.KEYS;
+import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Incarnation;
-import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Identity;
 
 /** Replica 1 of 4. The test supplies the messages of the others. */
 class OrderingReplicaProperties {
-    private static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
-            .toList();
-    private static final Membership MEMBERSHIP =
-            new Membership(Digest.ZERO, 0, REPLICAS.stream().map(Identity::id).toList(), Ed25519.fastest());
-    private static final Batch ONE = Batch.of(List.of(ByteString.copyFromUtf8("one")));
-    private static final Batch TWO = Batch.of(List.of(ByteString.copyFromUtf8("two")));
     private static final Batch FORGED = Batch.of(List.of(ByteString.copyFromUtf8("forged")));
 
     private final OrderingReplica replica = new OrderingReplica(
-            new Replica(MEMBERSHIP, 1, REPLICAS.get(1)), OrderSettings.DEFAULT, new Trusting(), Incarnation.first(4));
+            new Replica(MEMBERSHIP, 1, KEYS.get(1)),
+            OrderSettings.DEFAULT,
+            new TestReplica.Trust(),
+            Incarnation.first(4));
 
     @Example
     void aValidProposalIsWrittenThenAcceptedThenDelivered() {
@@ -127,11 +122,11 @@ class OrderingReplicaProperties {
 
     private static Message stop(int from, long regency) {
         return new Message.Stop(
-                MEMBERSHIP.sign(from, REPLICAS.get(from), SignedKind.STOP, MEMBERSHIP.slot(regency, 0), Digest.ZERO));
+                MEMBERSHIP.sign(from, KEYS.get(from), SignedKind.STOP, MEMBERSHIP.slot(regency, 0), Digest.ZERO));
     }
 
     private static Vote vote(int from, SignedKind kind, Batch batch) {
-        return MEMBERSHIP.sign(from, REPLICAS.get(from), kind, MEMBERSHIP.slot(0, 1), batch.digest());
+        return MEMBERSHIP.sign(from, KEYS.get(from), kind, MEMBERSHIP.slot(0, 1), batch.digest());
     }
 
     private static List<String> votes(List<Effect> effects) {
@@ -156,33 +151,5 @@ class OrderingReplicaProperties {
             }
         }
         return accused;
-    }
-
-    /** Accepts every batch, unless an envelope's text marks it as forged. */
-    private static final class Trusting implements Validation {
-        @Override
-        public Verdict judge(Batch batch, long sequence) {
-            return batch.equals(FORGED) ? Verdict.HOLDS_A_FORGED_ENVELOPE : Verdict.VALID;
-        }
-
-        @Override
-        public Batch proposable(Batch envelopes) {
-            return envelopes;
-        }
-
-        @Override
-        public int forgedEnvelope(Batch batch) {
-            return 0;
-        }
-
-        @Override
-        public Applicant admits(ByteString envelope, Digest digest) {
-            return Applicant.of(REPLICAS.get(0).id());
-        }
-
-        @Override
-        public boolean isSpent(ByteString envelope, Digest digest) {
-            return false;
-        }
     }
 }

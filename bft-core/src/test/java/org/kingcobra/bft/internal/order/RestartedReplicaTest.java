@@ -3,22 +3,22 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.order.TestReplica.KEYS;
+import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
+import static org.kingcobra.bft.internal.order.TestReplica.ONE;
+import static org.kingcobra.bft.internal.order.TestReplica.TWO;
 import static org.kingcobra.bft.internal.order.TestReplica.afterRejoin;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
-import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Message.SignedStopData;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -29,7 +29,6 @@ import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Identity;
 
 /** The promises that bind replica 1 of 4 when it restarts from its log. */
 class RestartedReplicaTest {
@@ -39,13 +38,6 @@ class RestartedReplicaTest {
             .withPendingEnvelopesMax(1_024)
             .withTimersMicros(500_000, 100_000, 1_000_000);
     private static final int ME = 1;
-    private static final List<Identity> REPLICAS = IntStream.range(0, 4)
-            .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
-            .toList();
-    private static final Membership MEMBERSHIP =
-            new Membership(Digest.ZERO, 0, REPLICAS.stream().map(Identity::id).toList(), Ed25519.fastest());
-    private static final Batch ONE = Batch.of(List.of(ByteString.copyFromUtf8("one")));
-    private static final Batch TWO = Batch.of(List.of(ByteString.copyFromUtf8("two")));
     private static final Digest NONCE = Digest.of(ByteString.copyFromUtf8("another incarnation"));
 
     private OrderingReplica replica = started(List.of());
@@ -53,7 +45,7 @@ class RestartedReplicaTest {
     private static OrderingReplica started(List<LogRecord> records) {
         Roster genesis = Roster.genesis(4);
         return new OrderingReplica(
-                new Replica(MEMBERSHIP, ME, REPLICAS.get(ME)),
+                new Replica(MEMBERSHIP, ME, KEYS.get(ME)),
                 SETTINGS,
                 new TestReplica.Trust(),
                 new Incarnation(Digest.ZERO, genesis, Optional.empty(), Optional.empty(), records));
@@ -64,7 +56,7 @@ class RestartedReplicaTest {
     }
 
     private static Vote vote(int from, SignedKind kind, Slot slot, Digest digest) {
-        return MEMBERSHIP.sign(from, REPLICAS.get(from), kind, slot, digest);
+        return MEMBERSHIP.sign(from, KEYS.get(from), kind, slot, digest);
     }
 
     private List<Effect> propose(long regency) {

@@ -16,12 +16,10 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.contract.Counter;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -29,29 +27,17 @@ class CatchUpProgressIT {
     private static final GroupConfig.Rules FREQUENT_CHECKPOINTS =
             new GroupConfig.Rules(8, 16, 8192, 256 << 10, 64 << 10, 400, 1 << 20, 1280);
 
-    private static final class Counter implements StateMachine {
+    private static final class WatchedCounter extends Counter {
         private final Runnable onInstall;
-        private long count;
 
-        Counter(Runnable onInstall) {
+        WatchedCounter(Runnable onInstall) {
             this.onInstall = onInstall;
         }
 
         @Override
-        public Reply apply(Ordered command) {
-            count++;
-            return Reply.DONE;
-        }
-
-        @Override
-        public ByteString snapshot() {
-            return ByteString.copyFromUtf8(Long.toString(count));
-        }
-
-        @Override
         public void restore(ByteString snapshot) {
-            count = Long.parseLong(snapshot.toStringUtf8());
-            if (count > 0) {
+            super.restore(snapshot);
+            if (Long.parseLong(snapshot.toStringUtf8()) > 0) {
                 onInstall.run();
             }
         }
@@ -67,14 +53,14 @@ class CatchUpProgressIT {
         };
         try (var group = new LoopbackGroup(GroupConfig.create(folder, FreeAddresses.of(4), FREQUENT_CHECKPOINTS))) {
             for (int id = 0; id < 3; id++) {
-                group.join(id, ReplicaOptions.DEFAULT, Mount.of(() -> new Counter(() -> {})));
+                group.join(id, ReplicaOptions.DEFAULT, Mount.of(() -> new WatchedCounter(() -> {})));
             }
             Client client = group.awaitReady().client(group.config.identity(GroupConfig.AUTHORITY));
             for (int i = 0; i < 40; i++) {
-                client.execute("add");
+                client.execute("1");
             }
 
-            ReplicaMetrics late = group.join(3, ReplicaOptions.DEFAULT, Mount.of(() -> new Counter(slowInstall)))
+            ReplicaMetrics late = group.join(3, ReplicaOptions.DEFAULT, Mount.of(() -> new WatchedCounter(slowInstall)))
                     .metrics();
             try {
                 begun.get(LoopbackGroup.WAIT.toSeconds(), TimeUnit.SECONDS);

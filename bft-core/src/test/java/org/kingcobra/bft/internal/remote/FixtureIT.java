@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.remote;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
@@ -17,6 +15,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.LoopbackGroup;
+import org.kingcobra.testing.Programs;
 
 class FixtureIT {
     @Test
@@ -32,13 +31,9 @@ class FixtureIT {
     }
 
     private static String run(String test, int seconds, int status) throws Exception {
-        Process child = ChildJvm.quick("-Xmx3g", "-Dbroken=true", "-Dkingcobra.deadline.seconds=" + seconds)
-                .command(Broken.class, test)
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(child.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(status, child.waitFor(), output);
-        return output;
+        ProcessBuilder child = ChildJvm.quick("-Xmx3g", "-Dbroken=true", "-Dkingcobra.deadline.seconds=" + seconds)
+                .command(Broken.class, test);
+        return Programs.run(status, child);
     }
 
     @EnabledIfSystemProperty(named = "broken", matches = "true")

@@ -18,7 +18,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.contract.Stateless;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.wire.Lane;
@@ -29,21 +29,13 @@ class LongCommandIT {
     private final CountDownLatch executing = new CountDownLatch(4);
     private final CountDownLatch mayEnd = new CountDownLatch(1);
 
-    private final class Blocking implements StateMachine {
+    private final class Blocking implements Stateless {
         @Override
         public Reply apply(Ordered command) {
             executing.countDown();
             Uninterruptibles.awaitUninterruptibly(mayEnd);
             return Reply.done(command.payload());
         }
-
-        @Override
-        public ByteString snapshot() {
-            return ByteString.EMPTY;
-        }
-
-        @Override
-        public void restore(ByteString snapshot) {}
     }
 
     @Test

@@ -21,7 +21,6 @@ import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.Storage;
-import org.kingcobra.bft.internal.log.TestStorage;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -30,6 +29,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.testing.TestStorage;
 
 /** Every kind of start, in a group of one replica with intact, damaged and lost files. */
 class BootTest {

@@ -44,7 +44,6 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import javax.tools.ToolProvider;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.qpid.protonj2.client.Delivery;
 import org.apache.qpid.protonj2.client.Receiver;
@@ -60,6 +59,7 @@ import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.testing.Programs;
 import picocli.CommandLine;
 
 /** The gateway on real sockets, with ActiveMQ over AMQP 1.0. */
@@ -213,18 +213,8 @@ class GatewayIT {
     }
 
     private static void runExample(Path classes, String name, String... arguments) throws Exception {
-        String examples = "../../docs/examples/queue/";
-        String[] options = {
-            "-proc:none",
-            "-cp",
-            System.getProperty("java.class.path"),
-            "-d",
-            classes.toString(),
-            examples + "Publisher.java",
-            examples + "Listener.java"
-        };
         if (!Files.exists(classes.resolve(name + ".class"))) {
-            assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
+            Programs.javac(Path.of("../../docs/examples/queue"), classes);
         }
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {classes.toUri().toURL()}, GatewayIT.class.getClassLoader())) {

@@ -2,6 +2,7 @@ package org.kingcobra.cli.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.testing.FileTrees.contents;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -84,16 +84,6 @@ class FindForkCommandIT {
 
     private static String at(String folder) {
         return root.resolve(folder).toString();
-    }
-
-    private static Map<Path, Digest> contents(Path folder) throws IOException {
-        Map<Path, Digest> contents = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                contents.put(file, Digest.of(ByteString.copyFrom(Files.readAllBytes(file))));
-            }
-        }
-        return contents;
     }
 
     private static List<String> named(CommandRun run) {

@@ -1,12 +1,10 @@
 package org.kingcobra.cli.monitor;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +31,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
+import org.kingcobra.testing.Programs;
 
 /** Runs {@code promtool test rules} on docs/deploy/alerts.yaml, with ten minutes of a group's metrics. */
 @Timeout(120)
@@ -84,11 +83,11 @@ class AlertRulesTest {
         series.add("{series: '" + name + "{" + labels + "}', values: '" + values + "'}");
     }
 
-    private void assertCritical(String alerts) throws IOException, InterruptedException {
+    private void assertCritical(String alerts) throws IOException {
         assertFiring("critical", alerts);
     }
 
-    private void assertFiring(String severity, String alerts) throws IOException, InterruptedException {
+    private void assertFiring(String severity, String alerts) throws IOException {
         String samples = Splitter.on(' ')
                 .omitEmptyStrings()
                 .splitToStream(alerts)
@@ -108,12 +107,7 @@ class AlertRulesTest {
                         eval_time: 10m
                         exp_samples: [%s]
                 """.formatted(String.join(", ", series), severity, samples));
-        Process promtool = new ProcessBuilder("promtool", "test", "rules", "test.yaml")
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, promtool.waitFor(), output);
+        Programs.run(0, new ProcessBuilder("promtool", "test", "rules", "test.yaml").directory(folder.toFile()));
     }
 
     @ParameterizedTest
@@ -160,8 +154,7 @@ class AlertRulesTest {
 
     @ParameterizedTest
     @CsvSource({"39, 80, ''", "41, 80, StoreFillsUp", "39, 90, HeapFillsUp"})
-    void aFullStoreOrHeapWarns(int storePercent, int heapPercent, String alerts)
-            throws IOException, InterruptedException {
+    void aFullStoreOrHeapWarns(int storePercent, int heapPercent, String alerts) throws IOException {
         String replica = "job=\"kingcobra\",instance=\"r0\",";
         add("kingcobra_stored_bytes", replica + "store=\"orders\"", storePercent + "x10");
         add("kingcobra_capacity_bytes", replica + "store=\"orders\"", "100x10");

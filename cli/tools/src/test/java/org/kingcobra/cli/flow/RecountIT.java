@@ -2,10 +2,10 @@ package org.kingcobra.cli.flow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.testing.FileTrees.contents;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
-import com.google.protobuf.ByteString;
 import java.io.File;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -351,15 +351,5 @@ class RecountIT {
             }
         }
         return rows.stream().sorted().toList();
-    }
-
-    private static Map<Path, Digest> contents(Path root) throws IOException {
-        Map<Path, Digest> contents = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                contents.put(file, Digest.of(ByteString.copyFrom(Files.readAllBytes(file))));
-            }
-        }
-        return contents;
     }
 }

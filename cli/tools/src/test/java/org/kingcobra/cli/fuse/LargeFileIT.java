@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,17 +72,18 @@ class LargeFileIT {
     }
 
     private CommandRun fuse(Path file) throws IOException, InterruptedException {
-        Path out = folder.resolve("out.txt");
-        Path err = folder.resolve("err.txt");
-        Process machine = ChildJvm.plain("-Xmx12m", "-XX:+UseSerialGC")
+        ProcessBuilder machine = ChildJvm.plain("-Xmx12m", "-XX:+UseSerialGC")
                 .command(
-                        Tools.class, "analyse", "fuse", "--local", "--tau", "1", "--half-width", "0.5", "--input", file)
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile())
-                .start();
-        if (!machine.waitFor(MINUTES_MAX, TimeUnit.MINUTES)) {
-            machine.destroyForcibly().waitFor();
-        }
-        return new CommandRun(machine.exitValue(), Files.readString(out), Files.readString(err));
+                        Tools.class,
+                        "analyse",
+                        "fuse",
+                        "--local",
+                        "--tau",
+                        "1",
+                        "--half-width",
+                        "0.5",
+                        "--input",
+                        file);
+        return CommandRun.ofChild(machine, folder, MINUTES_MAX);
     }
 }

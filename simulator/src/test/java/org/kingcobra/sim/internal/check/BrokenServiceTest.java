@@ -18,6 +18,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent.Diverged;
@@ -175,10 +176,9 @@ class BrokenServiceTest {
     }
 
     /** From some command on, its answers depend on which object of its class it is. */
-    private static class Counter implements StateMachine {
+    private static class Counter extends Counting {
         private final int instance;
         private final int divergesAt;
-        private long count;
 
         Counter(int instance, int divergesAt) {
             this.instance = instance;
@@ -189,16 +189,6 @@ class BrokenServiceTest {
         public Reply apply(Ordered command) {
             count++;
             return Reply.done(count + (count >= divergesAt ? " by " + instance : ""));
-        }
-
-        @Override
-        public ByteString snapshot() {
-            return ByteString.copyFromUtf8(Long.toString(count));
-        }
-
-        @Override
-        public void restore(ByteString snapshot) {
-            count = Long.parseLong(snapshot.toStringUtf8());
         }
     }
 

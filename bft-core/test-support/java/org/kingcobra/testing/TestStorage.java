@@ -1,4 +1,4 @@
-package org.kingcobra.bft.internal.log;
+package org.kingcobra.testing;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -7,12 +7,13 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.state.TileStore;
 
 /** A disk whose faults are chosen by hand. */
 public final class TestStorage implements Storage {
-    private final TreeMap<String, ByteString> files = new TreeMap<>();
+    public final TreeMap<String, ByteString> files = new TreeMap<>();
     private final TreeMap<String, ByteString> tiles = new TreeMap<>();
 
     private final TreeMap<String, ByteString> synced = new TreeMap<>();
@@ -24,7 +25,7 @@ public final class TestStorage implements Storage {
     private boolean failsHalfWay;
 
     /** The bytes that partial reads have returned so far. Only pages and their indexes are read in that way. */
-    long pageBytesRead;
+    public long pageBytesRead;
 
     @Override
     public Outcome append(String file, ByteString bytes) {

@@ -1,38 +1,41 @@
-package org.kingcobra.mac;
+package org.kingcobra.testing;
 
 import com.google.protobuf.ByteString;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
+import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.OperationId;
-import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.internal.observe.ForwardingClient;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A client of the harness whose next command can be made to fail. */
-final class FailingClient implements Client {
-    private final Client client;
+public final class FailingClient extends ForwardingClient {
 
     /** A test sets another id to simulate another group. */
-    Digest groupId = ServiceHarness.groupId();
+    public Digest groupId = ServiceHarness.groupId();
     /** The exception that the next command throws before it is sent. */
-    Optional<RuntimeException> refusal = Optional.empty();
+    public Optional<RuntimeException> refusal = Optional.empty();
     /** The exception with which the next command's future fails. The command is lost. */
-    Optional<RuntimeException> loss = Optional.empty();
+    public Optional<RuntimeException> loss = Optional.empty();
 
-    FailingClient(ServiceHarness harness, Identity identity) {
-        client = harness.client(identity);
+    /** Whether the next command is executed, but its answer is lost. */
+    public boolean losesAnswer;
+
+    private boolean losesEvents;
+
+    public FailingClient(ServiceHarness harness, Identity identity) {
+        super(harness.client(identity));
     }
 
-    @Override
-    public ClientId id() {
-        return client.id();
+    /** Makes later subscriptions lose all events. */
+    public FailingClient losingEvents() {
+        losesEvents = true;
+        return this;
     }
 
     @Override
@@ -49,36 +52,32 @@ final class FailingClient implements Client {
             throw refused;
         }
         loss = Optional.empty();
-        return lost != null ? CompletableFuture.failedFuture(lost) : client.submit(service, payload);
+        if (lost != null) {
+            return CompletableFuture.failedFuture(lost);
+        }
+        CompletableFuture<Reply> answer = delegate.submit(service, payload);
+        boolean isLost = losesAnswer;
+        losesAnswer = false;
+        return isLost ? CompletableFuture.failedFuture(new GroupClosedException()) : answer;
     }
 
     @Override
     public Reply execute(int service, ByteString payload) {
-        return client.execute(service, payload);
+        return delegate.execute(service, payload);
     }
 
     @Override
     public CompletableFuture<Reply> submitRead(int service, ByteString query) {
-        return client.submitRead(service, query);
+        return delegate.submitRead(service, query);
     }
 
     @Override
     public CompletableFuture<Reply> retry(OperationId operation) {
-        return client.retry(operation);
+        return delegate.retry(operation);
     }
 
     @Override
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-        return client.subscribe(topic, listener);
-    }
-
-    @Override
-    public List<ReplicaFault> faults() {
-        return List.of();
-    }
-
-    @Override
-    public void close() {
-        client.close();
+        return losesEvents ? () -> {} : delegate.subscribe(topic, listener);
     }
 }

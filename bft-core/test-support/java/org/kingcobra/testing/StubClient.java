@@ -1,0 +1,54 @@
+package org.kingcobra.testing;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/** A client without a group. A function of the service's tag and the payload answers its commands and queries. */
+public record StubClient(ClientId id, Digest groupId, BiFunction<Integer, ByteString, CompletableFuture<Reply>> answers)
+        implements Client {
+    @Override
+    public CompletableFuture<Reply> submit(int service, ByteString payload) {
+        return answers.apply(service, payload);
+    }
+
+    @Override
+    public Reply execute(int service, ByteString payload) {
+        CompletableFuture<Reply> answer = submit(service, payload);
+        assertTrue(answer.isDone(), "the call would block forever");
+        return answer.join();
+    }
+
+    @Override
+    public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+        return submit(service, query);
+    }
+
+    @Override
+    public CompletableFuture<Reply> retry(OperationId operation) {
+        throw new UnsupportedOperationException("a stub remembers no operation");
+    }
+
+    @Override
+    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
+        throw new UnsupportedOperationException("a stub publishes nothing");
+    }
+
+    @Override
+    public List<ReplicaFault> faults() {
+        return List.of();
+    }
+
+    @Override
+    public void close() {}
+}
