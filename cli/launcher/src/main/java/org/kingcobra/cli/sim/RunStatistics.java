@@ -51,22 +51,22 @@ final class RunStatistics {
             violating.put(number, report);
         }
         report.marks().counts().keySet().forEach(mark -> marks.merge(mark, 1L, Math::addExact));
+        report.faults().forEach((kind, count) -> faults.merge(kind, count, Math::addExact));
+        report.behaviors().keySet().forEach(behavior -> behaviors.merge(behavior, 1L, Math::addExact));
         String workload = report.scenario().workload();
         if (StandaloneWorkload.ALL.containsKey(workload)) {
             standaloneSchedules.add(workload);
             standaloneEvents.merge(workload, report.events(), Math::addExact);
         } else {
-            addWithNetwork(report);
+            addOrdinary(report);
         }
     }
 
-    /** All shares and medians are of these schedules. */
-    private void addWithNetwork(SimReport report) {
+    /** All shares and medians are of these schedules, which are not of a standalone workload. */
+    private void addOrdinary(SimReport report) {
         schedules++;
         virtualMicros += report.virtualMicros();
         events += report.events();
-        report.faults().forEach((kind, count) -> faults.merge(kind, count, Math::addExact));
-        report.behaviors().keySet().forEach(behavior -> behaviors.merge(behavior, 1L, Math::addExact));
         Scenario scenario = report.scenario();
         long happened =
                 report.faults().values().stream().mapToLong(Long::longValue).sum();
@@ -98,11 +98,6 @@ final class RunStatistics {
         return ImmutableSortedMap.copyOfSorted(violating);
     }
 
-    /** The median number of faults in a schedule. */
-    synchronized long medianFaults() {
-        return reachedBy(faultsBySchedule, 50);
-    }
-
     /** The value that this percentage of the schedules does not exceed. */
     private long reachedBy(SortedMap<Long, Long> schedulesByValue, int percent) {
         long seen = 0;
@@ -126,20 +121,31 @@ final class RunStatistics {
                 "schedules of workload " + name,
                 standaloneSchedules.count(name) + ", with " + standaloneEvents.getOrDefault(name, 0L) + " "
                         + workload.unit()));
-        line(text, "virtual hours per second", hours(virtualMicros / seconds));
-        line(text, "virtual hours", hours((double) virtualMicros));
-        line(text, "events", Long.toString(events));
-        line(text, "faults per schedule, median", Long.toString(medianFaults()));
         for (FaultKind kind : FaultKind.values()) {
             line(text, "faults " + kind, Long.toString(faults.getOrDefault(kind, 0L)));
         }
         for (Behavior behavior : Behavior.values()) {
-            long told = behaviors.getOrDefault(behavior, 0L);
-            line(text, "misbehaved " + behavior, told + " schedules, " + share(told));
+            line(text, "misbehaved " + behavior, behaviors.getOrDefault(behavior, 0L) + " schedules");
         }
         for (Mark mark : Mark.values()) {
             line(text, "reached " + mark, reached(mark) + " schedules");
         }
+        if (schedules > 0) {
+            describeOrdinary(text, seconds);
+        }
+        line(
+                text,
+                "refusals of core commands that never fired",
+                neverFired(Stream.of(CoreRefusal.values()).map(CoreRefusal::name)));
+        line(text, "statuses that never fired", neverFired(statuses()));
+        return text.toString();
+    }
+
+    private void describeOrdinary(StringBuilder text, double seconds) {
+        line(text, "virtual hours per second", hours(virtualMicros / seconds));
+        line(text, "virtual hours", hours((double) virtualMicros));
+        line(text, "events", Long.toString(events));
+        line(text, "faults per schedule, median", Long.toString(reachedBy(faultsBySchedule, 50)));
         line(
                 text,
                 "leader timeouts from heal to end",
@@ -150,12 +156,6 @@ final class RunStatistics {
         line(text, "schedules with a state transfer", share(reached(Mark.STATE_TRANSFERRED)));
         line(text, "schedules with a restart from disk", share(reached(Mark.RESTARTED_FROM_DISK)));
         line(text, "schedules with W > 1", share(pipelined));
-        line(
-                text,
-                "refusals of core commands that never fired",
-                neverFired(Stream.of(CoreRefusal.values()).map(CoreRefusal::name)));
-        line(text, "statuses that never fired", neverFired(statuses()));
-        return text.toString();
     }
 
     /** The statuses of the library, and those that services list in a catalogue. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multiset;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +14,10 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.fault.Behavior;
+import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
@@ -68,6 +72,26 @@ class SchedulesTest {
                 .filter(number -> generated.add(kindOf(PLAIN.scenario(number)), 1) < 2) // Two of each kind run.
                 .mapToObj(PLAIN::run)
                 .forEach(report -> assertEquals(List.of(), report.violations(), report.scenario()::toString));
+    }
+
+    @Test
+    void theStatisticsCountTheFaultsOfAStandaloneWorkload() {
+        RunStatistics statistics = new RunStatistics();
+        statistics.add(
+                0,
+                new SimReport(
+                        Simulation.generate(1, 4, "consortium"),
+                        List.of(),
+                        Digest.ZERO,
+                        new SimReport.Marks(),
+                        ImmutableSortedMap.of(FaultKind.CRASH, 3L),
+                        ImmutableSortedMap.of(Behavior.EQUIVOCATOR, 2L),
+                        0,
+                        0));
+        String text = statistics.text(1);
+
+        assertTrue(text.contains("faults CRASH: 3\n") && text.contains("misbehaved EQUIVOCATOR: 1 schedules"), text);
+        assertFalse(text.contains("0.0 %"), "there are no shares of ordinary schedules: " + text);
     }
 
     @Test
