@@ -80,7 +80,10 @@ public final class FusionRequests {
     @API(status = API.Status.STABLE)
     public record IncludeSensor(String channel, String sensor) implements Command<Done> {}
 
-    /** Deletes a channel with its rounds and records, and frees their storage. Open rounds get no result. */
+    /**
+     * Deletes a channel with its rounds and records, and frees their storage. Open rounds get no result, even if they are
+     * overdue. A service that needs those results should delete the channel in a timer that is due after them.
+     */
     @API(status = API.Status.STABLE)
     public record DeleteChannel(String channel) implements Command<Done> {}
 

@@ -31,6 +31,11 @@ public final class ColdChain {
         Shipment with(Stage next) { return new Shipment(shipper, terms, escrow, next, deadline, log); }
         Shipment with(Log next) { return new Shipment(shipper, terms, escrow, stage, deadline, next); }
         Shipment until(Instant next) { return new Shipment(shipper, terms, escrow, stage, next, log); }
+        /** A round can close after the delivery, so its time decides whether it belongs to the trip. */
+        boolean counts(Instant minute) {
+            boolean isUnloaded = stage == Stage.DELIVERED || stage == Stage.DISPUTED;
+            return isUnloaded ? !minute.isAfter(deadline.minus(CLAIM_WINDOW)) : stage == Stage.IN_TRANSIT;
+        }
     }
     record DeliveryDue(long shipment) {}
     record ClaimWindowEnds(long shipment) {}
@@ -44,7 +49,7 @@ public final class ColdChain {
     public ColdChain(Definition service) {
         shipments = service.map("shipments", Long.class, Shipment.class);
         claims = Disputes.declare(service, "spoiled goods", Long.class,
-                (id, verdict, call) -> settle(id, verdict.isForClaimant() ? Stage.REFUNDED : Stage.PAID, call));
+                (id, verdict, call) -> settleIf(Set.of(Stage.DISPUTED), id, verdict.isForClaimant() ? Stage.REFUNDED : Stage.PAID, call));
         service.requires(CreateChannel.class);
         service.event(StageChanged.class);
         service.command(Book.class, this::book);
@@ -54,16 +59,8 @@ public final class ColdChain {
         service.query(Track.class, track -> get(track.shipment()));
         service.on(ClosedRound.class, this::measured);
         service.on(AlarmRaised.class, (alarm, call) -> noteFaultyProbes(alarm));
-        service.timer(DeliveryDue.class, (due, call) -> {
-            if (get(due.shipment()).stage() == Stage.BOOKED || get(due.shipment()).stage() == Stage.IN_TRANSIT) {
-                settle(due.shipment(), Stage.REFUNDED, call);
-            }
-        });
-        service.timer(ClaimWindowEnds.class, (end, call) -> {
-            if (get(end.shipment()).stage() == Stage.DELIVERED) {
-                settle(end.shipment(), Stage.PAID, call);
-            }
-        });
+        service.timer(DeliveryDue.class, (due, call) -> settleIf(Set.of(Stage.BOOKED, Stage.IN_TRANSIT), due.shipment(), Stage.REFUNDED, call));
+        service.timer(ClaimWindowEnds.class, (end, call) -> settleIf(Set.of(Stage.DELIVERED), end.shipment(), Stage.PAID, call));
     }
 
     List<Map.Entry<Long, Shipment>> shipments() { return shipments.entries().toList(); }
@@ -93,7 +90,6 @@ public final class ColdChain {
 
     private Shipment deliver(long id, Invocation call) {
         require(id, get(id).terms().carrier(), Stage.IN_TRANSIT, call);
-        call.call(new DeleteChannel(Long.toString(id)));
         shipments.put(id, get(id).until(call.now().plus(CLAIM_WINDOW)));
         call.at(get(id).deadline(), new ClaimWindowEnds(id));
         return change(id, Stage.DELIVERED, call);
@@ -108,12 +104,11 @@ public final class ColdChain {
     /** The true temperature lies within the bounds even if one probe is faulty, so a lower bound above the limit is conclusive. */
     private void measured(ClosedRound round, Invocation call) {
         long id = Long.parseLong(round.channel());
-        round.value().filter(value -> get(id).stage() == Stage.IN_TRANSIT).ifPresent(value -> {
-            Shipment shipment = get(id);
-            Log log = shipment.log();
+        round.value().filter(value -> get(id).counts(round.time())).ifPresent(value -> {
+            Log log = get(id).log();
             BigDecimal peak = log.peakCelsius().orElse(value.estimate()).max(value.estimate());
-            shipments.put(id, shipment.with(new Log(log.minutes() + 1, Optional.of(peak), log.faultyProbes())));
-            if (value.lower().compareTo(BigDecimal.valueOf(shipment.terms().limitCelsius())) > 0) {
+            shipments.put(id, get(id).with(new Log(log.minutes() + 1, Optional.of(peak), log.faultyProbes())));
+            if (value.lower().compareTo(BigDecimal.valueOf(get(id).terms().limitCelsius())) > 0) {
                 settle(id, Stage.REFUNDED, call);
             }
         });
@@ -126,12 +121,17 @@ public final class ColdChain {
         shipments.put(id, get(id).with(new Log(get(id).log().minutes(), get(id).log().peakCelsius(), faulty)));
     }
 
+    private void settleIf(Set<Stage> stages, long id, Stage outcome, Invocation call) {
+        if (stages.contains(get(id).stage())) {
+            settle(id, outcome, call);
+        }
+    }
+
     private void settle(long id, Stage outcome, Invocation call) {
-        Shipment shipment = get(id);
-        if (shipment.stage() == Stage.IN_TRANSIT) {
+        if (get(id).stage() != Stage.BOOKED) {
             call.call(new DeleteChannel(Long.toString(id)));
         }
-        call.call(outcome == Stage.PAID ? new Money.Release(shipment.escrow()) : new Money.Refund(shipment.escrow()));
+        call.call(outcome == Stage.PAID ? new Money.Release(get(id).escrow()) : new Money.Refund(get(id).escrow()));
         change(id, outcome, call);
     }
 

@@ -4,6 +4,7 @@ import static com.example.coldchain.ColdChain.Stage.*;
 import static org.junit.jupiter.api.Assertions.*;
 
 import com.example.coldchain.ColdChain.*;
+import java.math.BigDecimal;
 import java.time.*;
 import java.util.*;
 import java.util.stream.Stream;
@@ -13,7 +14,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.*;
-import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.*;
 import org.kingcobra.mac.*;
 
 /** Commands do not wait for overdue timers, so a party could keep the group busy and then act after its deadline. */
@@ -34,22 +35,55 @@ class BacklogTest {
             }));
     private final Client shipper = group.client("shipper");
     private final Client carrier = group.client("carrier");
+    private final Book terms = new Book(carrier.id(), 100, 8, 2, keys("x", "y", "z"));
 
     private static List<ClientId> keys(String... names) {
         return Stream.of(names).map(name -> ServiceHarness.identity(name).id()).toList();
     }
 
-    @Test
-    void aBacklogAllowsNeitherALateDeliveryNorALateClaim() {
+    BacklogTest() {
         group.advanceTo(Instant.parse("2030-03-01T08:00:00Z"));
         group.client("bank").call(new LedgerCommands.MintAmount(1_000, shipper.id()));
-        Book terms = new Book(carrier.id(), 100, 8, 2, keys("x", "y", "z"));
-        long late = shipper.call(terms);
-        long punctual = shipper.call(terms);
-        List.of(new PickUp(late), new PickUp(punctual), new Deliver(punctual)).forEach(carrier::call);
+    }
+
+    private void flood() {
         for (int chore = 0; chore < 4; chore++) {
             carrier.call(new Flood());
         }
+    }
+
+    /** The third probe is unplugged, so the round waits for its timer. */
+    private void reportHeat(long id) {
+        String channel = FusionService.fullName("cold-chain", Long.toString(id));
+        group.client("x").call(new FusionRequests.SubmitValues(channel, List.of(SensorValue.of("sensor-1", BigDecimal.TEN))));
+        group.client("y").call(new FusionRequests.SubmitValues(channel, List.of(SensorValue.of("sensor-2", BigDecimal.TEN))));
+    }
+
+    @Test
+    void heatCountsExactlyIfItWasMeasuredDuringTheTrip() {
+        long spoiled = shipper.call(terms);
+        long unloaded = shipper.call(terms);
+        List.of(new PickUp(spoiled), new PickUp(unloaded)).forEach(carrier::call);
+        reportHeat(spoiled);
+        flood();
+        group.advanceTo(Instant.parse("2030-03-01T09:00:00Z"));
+
+        List.of(new Deliver(spoiled), new Deliver(unloaded)).forEach(carrier::call);
+        group.advance(Duration.ofMinutes(1));
+        group.advance(Duration.ofMinutes(1));
+        assertEquals(REFUNDED, shipper.call(new Track(spoiled)).stage());
+
+        reportHeat(unloaded);
+        group.advance(ColdChain.CLAIM_WINDOW);
+        assertEquals(PAID, shipper.call(new Track(unloaded)).stage());
+    }
+
+    @Test
+    void aBacklogAllowsNeitherALateDeliveryNorALateClaim() {
+        long late = shipper.call(terms);
+        long punctual = shipper.call(terms);
+        List.of(new PickUp(late), new PickUp(punctual), new Deliver(punctual)).forEach(carrier::call);
+        flood();
 
         group.advanceTo(Instant.parse("2030-03-03T09:00:00Z"));
 

@@ -73,10 +73,14 @@ class ColdChainTest {
             Shipment shipment = entry.getValue();
             String channel = FusionService.fullName("cold-chain", entry.getKey().toString());
             boolean hasChannel = group.askAs(shipment.shipper(), new FusionRequests.GetChannel(channel)).isDone();
-            assertEquals(shipment.stage() == IN_TRANSIT, hasChannel, "the probes report only during the trip");
+            assertEquals(Set.of(IN_TRANSIT, DELIVERED, DISPUTED).contains(shipment.stage()), hasChannel, "from pickup to settlement");
 
+            Map<Stage, Instant> times = new EnumMap<>(Stage.class);
+            group.events(StageChanged.class).stream()
+                    .filter(change -> change.shipment() == entry.getKey())
+                    .forEach(change -> assertNull(times.put(change.stage(), change.at()), "a stage never returns"));
             List<FusedValue> values = group.events(ClosedRound.class).stream()
-                    .filter(round -> round.channel().equals(channel))
+                    .filter(round -> round.channel().equals(channel) && !round.time().isAfter(times.getOrDefault(DELIVERED, Instant.MAX)))
                     .flatMap(round -> round.value().stream())
                     .toList();
             Set<String> alarmed = new TreeSet<>();
@@ -88,16 +92,12 @@ class ColdChainTest {
 
             BigDecimal limit = BigDecimal.valueOf(shipment.terms().limitCelsius());
             boolean wasTooWarm = values.stream().anyMatch(value -> value.lower().compareTo(limit) > 0);
-            assertEquals(stageByContract(entry.getKey(), shipment, wasTooWarm, group), shipment.stage());
+            assertEquals(stageByContract(entry.getKey(), shipment, times, wasTooWarm, group), shipment.stage());
         });
     }
 
     /** Heat or lateness refunds the shipper, a verdict decides a claim, and otherwise the carrier is paid. */
-    private static Stage stageByContract(long id, Shipment shipment, boolean wasTooWarm, ServiceView group) {
-        Map<Stage, Instant> times = new EnumMap<>(Stage.class);
-        group.events(StageChanged.class).stream()
-                .filter(change -> change.shipment() == id)
-                .forEach(change -> assertNull(times.put(change.stage(), change.at()), "a stage never returns"));
+    private static Stage stageByContract(long id, Shipment shipment, Map<Stage, Instant> times, boolean wasTooWarm, ServiceView group) {
         if (wasTooWarm) {
             return REFUNDED;
         } else if (times.containsKey(DISPUTED)) {
