@@ -88,7 +88,9 @@ final class ReadingsFile {
         }
         return time.orElseThrow(() ->
                 new UsageException("expected " + TimeText.EXPECTED + " in " + table.names(List.of(column)) + ", got "
-                        + SafeText.of(first) + ": convert the times, or read them as labels with --round-column"));
+                        + SafeText.of(first)
+                        + ": convert the times, with date and time in one column,"
+                        + " or read them as labels with --round-column"));
     }
 
     /** Whether the file has values, and the user has given no half-width. */
