@@ -31,10 +31,10 @@ public final class ColdChain {
         Shipment with(Stage next) { return new Shipment(shipper, terms, escrow, next, deadline, log); }
         Shipment with(Log next) { return new Shipment(shipper, terms, escrow, stage, deadline, next); }
         Shipment until(Instant next) { return new Shipment(shipper, terms, escrow, stage, next, log); }
-        /** A round can close after the delivery, so its time decides whether it belongs to the trip. */
+        /** A round can close after the delivery, and then counts only if its whole minute was part of the trip. */
         boolean counts(Instant minute) {
             boolean isUnloaded = stage == Stage.DELIVERED || stage == Stage.DISPUTED;
-            return isUnloaded ? !minute.isAfter(deadline.minus(CLAIM_WINDOW)) : stage == Stage.IN_TRANSIT;
+            return !isUnloaded || !minute.plusSeconds(60).isAfter(deadline.minus(CLAIM_WINDOW));
         }
     }
     record DeliveryDue(long shipment) {}
@@ -117,7 +117,7 @@ public final class ColdChain {
     private void noteFaultyProbes(AlarmRaised alarm) {
         long id = Long.parseLong(alarm.channel());
         Set<String> faulty = new TreeSet<>(get(id).log().faultyProbes());
-        faulty.addAll(alarm.sensors());
+        faulty.addAll(get(id).counts(alarm.time()) ? alarm.sensors() : List.of());
         shipments.put(id, get(id).with(new Log(get(id).log().minutes(), get(id).log().peakCelsius(), faulty)));
     }
 

@@ -52,30 +52,43 @@ class BacklogTest {
         }
     }
 
-    /** The third probe is unplugged, so the round waits for its timer. */
+    /** Without the third probe, the round waits for its timer. */
     private void reportHeat(long id) {
+        report(id, "x", "sensor-1", 10);
+        report(id, "y", "sensor-2", 10);
+    }
+
+    private void report(long id, String key, String sensor, int celsius) {
         String channel = FusionService.fullName("cold-chain", Long.toString(id));
-        group.client("x").call(new FusionRequests.SubmitValues(channel, List.of(SensorValue.of("sensor-1", BigDecimal.TEN))));
-        group.client("y").call(new FusionRequests.SubmitValues(channel, List.of(SensorValue.of("sensor-2", BigDecimal.TEN))));
+        group.client(key).call(new FusionRequests.SubmitValues(channel, List.of(SensorValue.of(sensor, BigDecimal.valueOf(celsius)))));
     }
 
     @Test
-    void heatCountsExactlyIfItWasMeasuredDuringTheTrip() {
+    void aDeliveryHidesNoHeatThatWaitsInABacklog() {
         long spoiled = shipper.call(terms);
-        long unloaded = shipper.call(terms);
-        List.of(new PickUp(spoiled), new PickUp(unloaded)).forEach(carrier::call);
+        carrier.call(new PickUp(spoiled));
         reportHeat(spoiled);
         flood();
         group.advanceTo(Instant.parse("2030-03-01T09:00:00Z"));
 
-        List.of(new Deliver(spoiled), new Deliver(unloaded)).forEach(carrier::call);
+        carrier.call(new Deliver(spoiled));
         group.advance(Duration.ofMinutes(1));
         group.advance(Duration.ofMinutes(1));
         assertEquals(REFUNDED, shipper.call(new Track(spoiled)).stage());
+    }
 
-        reportHeat(unloaded);
-        group.advance(ColdChain.CLAIM_WINDOW);
-        assertEquals(PAID, shipper.call(new Track(unloaded)).stage());
+    @Test
+    void whoeverWarmsTheProbesAfterTheDeliveryChangesNothing() {
+        long id = shipper.call(terms);
+        carrier.call(new PickUp(id));
+        Shipment delivered = carrier.call(new Deliver(id));
+        for (int minute = 0; minute < 10; minute++) {
+            reportHeat(id);
+            report(id, "z", "sensor-3", 30);
+            group.advance(Duration.ofMinutes(1));
+        }
+
+        assertEquals(delivered, shipper.call(new Track(id)));
     }
 
     @Test
