@@ -15,7 +15,10 @@ import org.kingcobra.market.RequestId;
 /**
  * A dispute that the court has not decided yet. Its {@link Verdict} will have the same number as the case.
  *
+ * @param number the number by which commands name the case
+ * @param matter the parties, the question and the evidence
  * @param request the disputed request of the market; empty for another service's dispute
+ * @param phase the step that the case waits for
  * @param deadline when the phase ends at the latest, in agreed time
  * @param responseTime the time for each step
  * @param endsBy when the case ends at the latest, even if outages of the group have delayed its steps

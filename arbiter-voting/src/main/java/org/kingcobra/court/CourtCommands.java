@@ -30,6 +30,7 @@ public final class CourtCommands {
     /**
      * Locks a bond and makes the client a member. A member tops up its bond, changes its name, and stays if it was leaving.
      *
+     * @param name 1 to 64 characters, which need not be unique
      * @param bond the whole bond, if it is to exceed {@link CourtRules#bond}. The excess covers warranties
      */
     public record Join(String name, Optional<Long> bond) implements Command<Done> {
@@ -56,10 +57,18 @@ public final class CourtCommands {
     /** Stops selling, judging and citing now. It answers with the time when the bond goes back, unless a sentence holds it. */
     public record Leave() implements Command<Instant> {}
 
-    /** The authority puts a key on the roll of arbiters. It vouches for the key, which then is a member even without a bond. */
+    /**
+     * The authority puts a key on the roll of arbiters. It vouches for the key, which then is a member even without a bond.
+     *
+     * @param arbiter the arbiter's key
+     */
     public record Enrol(ClientId arbiter) implements Command<Done> {}
 
-    /** The authority takes a key off the roll. Its seats on sitting panels stay. */
+    /**
+     * The authority takes a key off the roll. Its seats on sitting panels stay.
+     *
+     * @param arbiter the arbiter's key
+     */
     public record Dismiss(ClientId arbiter) implements Command<Done> {}
 
     /** An arbiter reports that it is running. */
@@ -68,10 +77,17 @@ public final class CourtCommands {
     /**
      * The authority suspends a seller that an alarm has named in the last 30 days. Such an alarm suspends nobody by itself,
      * because a rival who knows a defect can raise it.
+     *
+     * @param seller the seller's key
      */
     public record Suspend(ClientId seller) implements Command<Done> {}
 
-    /** The authority ends a sentence. The rest of a forfeited bond goes back to the member, and the reason is recorded. */
+    /**
+     * The authority ends a sentence. The rest of a forfeited bond goes back to the member, and the reason is recorded.
+     *
+     * @param key the sentenced key
+     * @param reason the authority's explanation
+     */
     public record Lift(ClientId key, String reason) implements Command<Lifted> {
         /**
          * Checks the reason.
@@ -84,16 +100,28 @@ public final class CourtCommands {
         }
     }
 
-    /** The record and the event of a {@link Lift}. */
+    /**
+     * The record and the event of a {@link Lift}.
+     *
+     * @param key the key whose sentence has ended
+     * @param verdict the number of the verdict
+     * @param at the agreed time of the command
+     * @param reason the authority's explanation
+     */
     public record Lifted(ClientId key, long verdict, Instant at, String reason) {}
 
-    /** The buyer ends the dispute window early. The seller is paid. */
+    /**
+     * The buyer ends the dispute window early. The seller is paid.
+     *
+     * @param request the id of the purchase
+     */
     public record AcceptGoods(RequestId request) implements Command<Done> {}
 
     /**
      * The buyer opens a case, pays the fee, and gets the case's number. The claim is poor goods after a reply, and denial
      * after an expiry.
      *
+     * @param request the id of the purchase
      * @param commitment {@link CourtCase#commitment} of a secret nonce. It saves the seller a step, but the buyer loses
      *     unless it reveals the nonce
      */
@@ -118,12 +146,17 @@ public final class CourtCommands {
         }
     }
 
-    /** The party whose turn it is gives in: the accused concedes, the claimant withdraws, or the loser waives the appeal. */
+    /**
+     * The party whose turn it is gives in: the accused concedes, the claimant withdraws, or the loser waives the appeal.
+     *
+     * @param caseNumber the {@link CourtCase#number} of an open case
+     */
     public record Concede(long caseNumber) implements Command<Done> {}
 
     /**
      * The accused asks for a panel, which needs no coins. An accused that does not answer in time contests without a commitment.
      *
+     * @param caseNumber the {@link CourtCase#number} of an open case
      * @param commitment {@link CourtCase#commitment} of a secret nonce, for a random panel. Without it all arbiters vote
      * @param appealIfAbsent whether the court appeals for a seller on the market that loses, and then lets the time to appeal
      *     pass. Any other accused has no warranty to pay for that, and must send {@link Appeal} itself
@@ -155,6 +188,7 @@ public final class CourtCommands {
      * A party sends its nonce for the selection of the panel. Send it only when the case waits for it, because replicas can
      * also read a refused command.
      *
+     * @param caseNumber the {@link CourtCase#number} of an open case
      * @param nonce the nonce that the party has committed to; otherwise any that the other party could not predict
      */
     public record RevealNonce(long caseNumber, Digest nonce) implements Command<Done> {}
@@ -162,18 +196,34 @@ public final class CourtCommands {
     /**
      * An arbiter commits to its vote.
      *
+     * @param caseNumber the {@link CourtCase#number} of an open case
      * @param round 0 for the first panel, 1 for the appeal
      * @param seal see {@link Panel#seal}
      */
     public record SealVote(long caseNumber, int round, Digest seal) implements Command<Done> {}
 
-    /** An arbiter opens its seal. */
+    /**
+     * An arbiter opens its seal.
+     *
+     * @param caseNumber the {@link CourtCase#number} of an open case
+     * @param vote the vote that the arbiter has sealed
+     * @param salt the secret that it has passed to {@link Panel#seal}
+     */
     public record RevealVote(long caseNumber, Panel.Vote vote, Digest salt) implements Command<Done> {}
 
-    /** The loser of a first panel asks for a larger one, for a fee for each seat. A seller's fee is part of its warranty. */
+    /**
+     * The loser of a first panel asks for a larger one, for a fee for each seat. A seller's fee is part of its warranty.
+     *
+     * @param caseNumber the {@link CourtCase#number} of an open case
+     */
     public record Appeal(long caseNumber) implements Command<Done> {}
 
-    /** A member rates a key from -10 to 10, in place of its earlier rating. A rating of 0 withdraws that. */
+    /**
+     * A member rates a key from -10 to 10, in place of its earlier rating. A rating of 0 withdraws that.
+     *
+     * @param key the rated key
+     * @param rating from -10 to 10
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record Cite(ClientId key, int rating) implements Command<Done> {
         /** The highest rating. The lowest is its negative. */
@@ -191,44 +241,88 @@ public final class CourtCommands {
         }
     }
 
-    /** A stored {@link Cite}. Readers compute merit from these. */
+    /**
+     * A stored {@link Cite}. Readers compute merit from these.
+     *
+     * @param from the member that rates
+     * @param to the rated key
+     * @param rating from -10 to 10
+     * @param at the agreed time of the command
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record StoredCitation(ClientId from, ClientId to, int rating, Instant at) {}
 
     /** Asks for the court's settings. */
     public record LookUpRules() implements Query<CourtRules> {}
 
-    /** Asks for the record of any key. */
+    /**
+     * Asks for the record of any key.
+     *
+     * @param key a member's key, or any other
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record LookUpMember(ClientId key) implements Query<MemberRecord> {}
 
-    /** Asks for at most {@link CourtLimits#LISTED_MEMBERS} members, by key. */
+    /**
+     * Asks for at most {@link CourtLimits#LISTED_MEMBERS} members, by key.
+     *
+     * @param after the last key of the previous page; empty for the first page
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record ListMembers(Optional<ClientId> after) implements Query<List<MemberRecord>> {}
 
-    /** Asks for at most {@link CourtLimits#LISTED_MEMBERS} suspended keys, by key. They need not be members. */
+    /**
+     * Asks for at most {@link CourtLimits#LISTED_MEMBERS} suspended keys, by key. They need not be members.
+     *
+     * @param after the last key of the previous page; empty for the first page
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record ListSuspended(Optional<ClientId> after) implements Query<List<MemberRecord>> {}
 
-    /** Asks for an open case. */
+    /**
+     * Asks for an open case.
+     *
+     * @param caseNumber the {@link CourtCase#number} of an open case
+     */
     public record LookUpCase(long caseNumber) implements Query<CourtCase> {}
 
-    /** Asks for at most {@link CourtLimits#LISTED_CASES} open cases, oldest first: all, or those that wait for one key. */
+    /**
+     * Asks for at most {@link CourtLimits#LISTED_CASES} open cases, oldest first: all, or those that wait for one key.
+     *
+     * @param awaiting the key whose turn it is; empty for all cases
+     * @param afterNumber 0, or the number of the last case of the previous page
+     */
     public record ListCases(Optional<ClientId> awaiting, long afterNumber) implements Query<List<CourtCase>> {}
 
-    /** Asks for a verdict that is still kept. */
+    /**
+     * Asks for a verdict that is still kept.
+     *
+     * @param number its {@link Verdict#number}
+     */
     public record LookUpVerdict(long number) implements Query<Verdict> {}
 
-    /** Asks for at most {@link CourtLimits#LISTED_CASES} verdicts by proof or alarm, newest first. */
+    /**
+     * Asks for at most {@link CourtLimits#LISTED_CASES} verdicts by proof or alarm, newest first.
+     *
+     * @param beforeNumber {@link Long#MAX_VALUE}, or the number of the last verdict of the previous page
+     */
     public record ListConvictions(long beforeNumber) implements Query<List<Verdict>> {}
 
-    /** Asks for at most {@link CourtLimits#LISTED_CASES} verdicts of cases, highest number first. */
+    /**
+     * Asks for at most {@link CourtLimits#LISTED_CASES} verdicts of cases, highest number first.
+     *
+     * @param beforeNumber {@link Long#MAX_VALUE}, or the number of the last verdict of the previous page
+     */
     public record ListDecisions(long beforeNumber) implements Query<List<Verdict>> {}
 
     /** Asks for the authority's last {@link CourtLimits#LISTED_MEMBERS} lifts, newest first. */
     public record ListLifts() implements Query<List<Lifted>> {}
 
-    /** Asks for at most {@link CourtLimits#LISTED_CITATIONS} citations, by their keys. */
+    /**
+     * Asks for at most {@link CourtLimits#LISTED_CITATIONS} citations, by their keys.
+     *
+     * @param after the last citation of the previous page; empty for the first page
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record ListCitations(Optional<StoredCitation> after) implements Query<List<StoredCitation>> {}
 
@@ -236,17 +330,31 @@ public final class CourtCommands {
     @API(status = API.Status.EXPERIMENTAL)
     public record LookUpTree() implements Query<List<ClientId>> {}
 
-    /** The event that a case waits for a key. Its subject is {@link #subject} of that key. */
+    /**
+     * The event that a case waits for a key. Its subject is {@link #subject} of that key.
+     *
+     * @param caseNumber the {@link CourtCase#number} of an open case
+     */
     public record TurnDue(long caseNumber) {}
 
     /**
      * The event that the price of a reply has left its escrow. Its subject is {@link #subject} of the seller.
      *
+     * @param request the id of the purchase
+     * @param price the amount that was in escrow
+     * @param isPaidToSeller false if the buyer has got it back
      * @param warrantyLost the amount that the seller has lost beside the price
      */
     public record TradeSettled(RequestId request, long price, boolean isPaidToSeller, long warrantyLost) {}
 
-    /** The event that a child in the reporting tree has a verdict against it. Its subject is {@link #subject} of the parent. */
+    /**
+     * The event that a child in the reporting tree has a verdict against it. Its subject is {@link #subject} of the parent.
+     *
+     * @param child the accused key
+     * @param verdict the number of the verdict
+     * @param offence the name of the charge
+     * @param evidenceClass the kind of evidence on which the verdict rests
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record ChildReported(ClientId child, long verdict, String offence, EvidenceClass evidenceClass) {}
 

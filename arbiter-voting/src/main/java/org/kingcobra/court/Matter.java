@@ -11,6 +11,8 @@ import org.kingcobra.market.TypeId;
  * clients, so treat them as untrusted input.
  *
  * @param offence {@link #POOR_GOODS}, {@link #DENIAL}, or the offence of a service's {@link Disputes}
+ * @param claimant the key that has opened the case
+ * @param accused the key against which the charge was brought
  * @param subject the name of the request type, or the service's question
  * @param type the request type, if the dispute is about a trade on the market
  * @param request the body of the request, or the service's evidence

@@ -32,7 +32,13 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
         ABSTAIN
     }
 
-    /** One seat. A vote is first sealed, and is revealed only when no further seal is taken. */
+    /**
+     * One seat. A vote is first sealed, and is revealed only when no further seal is taken.
+     *
+     * @param arbiter the arbiter's key
+     * @param seal the commitment to the vote; empty until the arbiter has sent it
+     * @param vote empty until the arbiter has revealed it
+     */
     public record Ballot(ClientId arbiter, Optional<Digest> seal, Optional<Vote> vote) {}
 
     /**

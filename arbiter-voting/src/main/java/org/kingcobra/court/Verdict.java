@@ -21,7 +21,10 @@ import org.kingcobra.market.RequestId;
  * <p>Each verdict is published as an event to clients and services, and never changes. Some of its texts and bytes come
  * from untrusted clients, so escape them before you display them.
  *
+ * @param number identifies the verdict, and its case if it had one
  * @param at the group's agreed time when the verdict was issued
+ * @param accused the key against which the charge was brought
+ * @param offence the name of the charge
  * @param victim the key that was wronged, or that brought the claim
  * @param ground exactly one kind of evidence
  */
@@ -92,8 +95,12 @@ public record Verdict(
     /**
      * A case has ended. It suspends nobody. On the market, it decides who gets the price, and may be one observation.
      *
+     * @param matter the parties, the question and the evidence
+     * @param request the disputed request of the market; empty for another service's dispute
+     * @param outcome how the case has ended
      * @param lot the seed of the draws, as in {@link CourtCase#lot}
      * @param panels the last one has decided; none if the case ended before a draw
+     * @param assumptions the assumed shares of corrupt arbiters and of honest mistakes
      */
     public record Decision(
             Matter matter,

@@ -15,6 +15,7 @@ import org.apiguardian.api.API;
  * <p>Unlike a plain timestamp, this combination never repeats. The three parts exactly fill the 122 free bits of a
  * UUID. Ids are ordered by start time, then by counter, then by node.
  *
+ * @param node the number of the sending node
  * @param bootEpochMillis when the node booted, in milliseconds since 1970; unique among the node's boots
  * @param counter from 1
  */

@@ -6,6 +6,9 @@ import org.kingcobra.bft.model.ClientId;
 /**
  * Identifies a request permanently, by its buyer and one of the buyer's message ids. Buyers sign their requests, so no
  * client can use another's id.
+ *
+ * @param buyer the key that has signed the request
+ * @param message unique among the buyer's requests
  */
 @API(status = API.Status.STABLE)
 public record RequestId(ClientId buyer, MessageId message) implements Comparable<RequestId> {

@@ -35,7 +35,12 @@ public sealed interface FusionResult {
      */
     List<Accused> accused();
 
-    /** More than tau sensors did not report, so no point can qualify. {@code present} counts the usable readings. */
+    /**
+     * More than tau sensors did not report, so no point can qualify.
+     *
+     * @param present the number of usable readings
+     * @param needed how many readings must cover a point
+     */
     record TooFewReadings(int present, int needed) implements FusionResult {
         @Override
         public Outcome outcome() {
@@ -48,7 +53,13 @@ public sealed interface FusionResult {
         }
     }
 
-    /** Missing sensors and provably faulty ones together exceed tau: nothing may be concluded about the others. */
+    /**
+     * Missing sensors and provably faulty ones together exceed tau: nothing may be concluded about the others.
+     *
+     * @param provenFaulty the sensors that are provably faulty
+     * @param missing how many sensors did not report
+     * @param tau how many sensors may be faulty
+     */
     record AssumptionViolated(List<Accused> provenFaulty, int missing, int tau) implements FusionResult {
         /**
          * Copies the list.
@@ -72,7 +83,14 @@ public sealed interface FusionResult {
         }
     }
 
-    /** No point is covered often enough: at least {@code minFaulty} sensors, more than tau, are faulty or missing. */
+    /**
+     * No point is covered often enough: at least {@code minFaulty} sensors, more than tau, are faulty or missing.
+     *
+     * @param maxOverlap the highest number of readings that cover one point
+     * @param needed how many readings must cover a point
+     * @param present the number of usable readings
+     * @param minFaulty the number of sensors less {@code maxOverlap}
+     */
     record NoQuorum(int maxOverlap, int needed, int present, int minFaulty) implements FusionResult {
         @Override
         public Outcome outcome() {
@@ -89,8 +107,12 @@ public sealed interface FusionResult {
      * The readings were fused.
      *
      * @param bounds contain the true value if at most {@code tau} sensors are faulty
+     * @param estimate the point estimate of the true value
      * @param regions every qualifying piece and isolated point, from left to right
+     * @param maxOverlap the highest number of readings that cover one point
      * @param present the number of usable readings
+     * @param accused the sensors against which this round has evidence
+     * @param tau how many sensors may be faulty
      */
     record Fused(
             Interval bounds,
@@ -123,10 +145,20 @@ public sealed interface FusionResult {
         }
     }
 
-    /** A point estimate, rounded half-even to the channel's unit, with the estimator that computed it. */
+    /**
+     * A point estimate, rounded half-even to the channel's unit, with the estimator that computed it.
+     *
+     * @param estimator the method of the point estimate
+     * @param value in whole units of the channel
+     */
     record Estimate(Estimator estimator, long value) {}
 
-    /** One sensor, by its index from 0, and the class of the evidence against it. */
+    /**
+     * One sensor, by its index from 0, and the class of the evidence against it.
+     *
+     * @param sensor its index in the channel's sensors
+     * @param evidence the fault that it has shown
+     */
     public record Accused(int sensor, SensorFault evidence) {
         /**
          * Checks the values.
@@ -145,6 +177,10 @@ public sealed interface FusionResult {
     /**
      * An elementary region: a piece between neighbouring endpoints whose inside is covered by {@code weight} readings, or
      * an isolated qualifying point ({@code lo == hi}).
+     *
+     * @param lo the lower end, inclusive
+     * @param hi the upper end, inclusive
+     * @param weight how many readings cover the region
      */
     public record Region(long lo, long hi, int weight) {
         /**

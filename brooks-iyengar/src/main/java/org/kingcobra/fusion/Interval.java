@@ -8,6 +8,9 @@ import org.apiguardian.api.API;
  *
  * <p>The magnitude of each endpoint is at most {@link #LIMIT}, so adding or subtracting two endpoints cannot overflow a
  * {@code long}.
+ *
+ * @param lo the lower end, inclusive
+ * @param hi the upper end, inclusive
  */
 @API(status = API.Status.STABLE)
 public record Interval(long lo, long hi) implements Comparable<Interval> {

@@ -76,7 +76,12 @@ public final class LedgerCommands {
      */
     public record Minted(CoinId first, int count) {}
 
-    /** A coin, and the number of moves that its holder expects it to have made. */
+    /**
+     * A coin, and the number of moves that its holder expects it to have made.
+     *
+     * @param serial the coin's serial number
+     * @param hop the number of the coin's moves
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record CoinAt(long serial, int hop) {
         /**
@@ -97,7 +102,13 @@ public final class LedgerCommands {
         }
     }
 
-    /** Puts 1 to 4,096 coins into escrow. If the payee is the payer, they are reserved for a payment slip. */
+    /**
+     * Puts 1 to 4,096 coins into escrow. If the payee is the payer, they are reserved for a payment slip.
+     *
+     * @param payee the key that receives the coins if the escrow is released
+     * @param coins the client's coins
+     * @param deadlineMicros when the escrow expires, in microseconds of agreed time since 1970
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record OpenEscrow(ClientId payee, List<CoinAt> coins, long deadlineMicros) implements Command<EscrowId> {
         /**
@@ -119,7 +130,11 @@ public final class LedgerCommands {
         }
     }
 
-    /** Retires 1 to {@value #COINS_MAX} coins permanently, all or none. */
+    /**
+     * Retires 1 to {@value #COINS_MAX} coins permanently, all or none.
+     *
+     * @param coins the client's coins
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record Retire(List<CoinAt> coins) implements Command<Done> {
         /**
@@ -182,7 +197,11 @@ public final class LedgerCommands {
         }
     }
 
-    /** Executes an encoded {@link JointTransaction}. Any client may send it, and pays for its work. */
+    /**
+     * Executes an encoded {@link JointTransaction}. Any client may send it, and pays for its work.
+     *
+     * @param transaction the transaction's bytes
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record Commit(ByteString transaction) implements Command<Done> {
         /**
@@ -198,6 +217,9 @@ public final class LedgerCommands {
     /**
      * As {@link LedgerQueries.TrailOf}, and answers with the bytes of a {@link TrailProof}. It is ordered, because a very large ledger
      * records when it has last digested its state for one.
+     *
+     * @param coin the coin's id
+     * @param fromHop as in {@link LedgerQueries.TrailOf}
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record ProveTrail(CoinId coin, long fromHop) implements Command<ByteString> {}

@@ -55,6 +55,7 @@ public final class LedgerQueries {
     /**
      * Asks for the next {@value #PAGE_PAYMENTS} lines of an account's statement, oldest first.
      *
+     * @param account the account's key
      * @param after 0, or the number of the last payment that the reader has
      */
     @API(status = API.Status.EXPERIMENTAL)
@@ -63,6 +64,7 @@ public final class LedgerQueries {
     /**
      * A page of a statement. It has no lines once the reader has caught up.
      *
+     * @param lines the lines, oldest first
      * @param lineCount how many lines the account has ever had
      * @param balance the value of the account's coins now, including those in escrow
      */
@@ -73,24 +75,34 @@ public final class LedgerQueries {
      * A payment from or to an account.
      *
      * @param line counts the account's payments from 1, so a gap shows that the ledger has forgotten some
+     * @param payment the payment that the line records
      * @param balance the value of the account's coins after the payment, including those in escrow
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record StatementLine(long line, Payment payment, long balance) {}
 
-    /** Asks for a payment by its number. */
+    /**
+     * Asks for a payment by its number.
+     *
+     * @param number its {@link Payment#number}
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record PaymentOf(long number) implements Query<Payment> {}
 
     /**
      * Asks for {@value #PAGE_PAYMENTS} payments of one account or of all, newest first.
      *
+     * @param account the account's key; empty for all accounts
      * @param before 0 for the newest, or the number of the last payment of the previous page
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record RecentPayments(Optional<ClientId> account, long before) implements Query<List<Payment>> {}
 
-    /** Answers with one state for each coin. It is refused if one of them does not exist. */
+    /**
+     * Answers with one state for each coin. It is refused if one of them does not exist.
+     *
+     * @param coins the coins' ids
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record HoldersOf(List<CoinId> coins) implements Query<List<CoinState>> {
         /**
@@ -104,19 +116,42 @@ public final class LedgerQueries {
         }
     }
 
-    /** A coin as it is now. It has no holder once it is retired. */
+    /**
+     * A coin as it is now. It has no holder once it is retired.
+     *
+     * @param holder the holder's key
+     * @param hop the number of the coin's moves
+     * @param denomination the coin's value
+     * @param condition the coin's state
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record CoinState(Optional<ClientId> holder, int hop, long denomination, CoinCondition condition) {}
 
-    /** Asks for a page of a participant's free coins, from a serial number upwards. */
+    /**
+     * Asks for a page of a participant's free coins, from a serial number upwards.
+     *
+     * @param holder the holder's key
+     * @param fromSerial the lowest serial number to return
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record HoldingsOf(ClientId holder, long fromSerial) implements Query<HoldingsPage> {}
 
-    /** Free coins, and the serial number at which the next page begins; that is 0 after the last page. */
+    /**
+     * Free coins, and the serial number at which the next page begins; that is 0 after the last page.
+     *
+     * @param coins the coins of this page
+     * @param nextSerial the {@link HoldingsOf#fromSerial} of the next page
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record HoldingsPage(List<HeldCoin> coins, long nextSerial) {}
 
-    /** A free coin, and how often it has moved. */
+    /**
+     * A free coin, and how often it has moved.
+     *
+     * @param id the coin's id
+     * @param hop the number of the coin's moves
+     * @param denomination the coin's value
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record HeldCoin(CoinId id, int hop, long denomination) {}
 
@@ -130,12 +165,17 @@ public final class LedgerQueries {
     /**
      * Asks for a page of a coin's trail.
      *
+     * @param coin the coin's id
      * @param fromHop 0 for the newest hop, or the {@link Trail#nextHop} of the previous page
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record TrailOf(CoinId coin, long fromHop) implements Query<Trail> {}
 
-    /** Asks for the outcome of an encoded {@link JointTransaction} for this ledger, signed or not. */
+    /**
+     * Asks for the outcome of an encoded {@link JointTransaction} for this ledger, signed or not.
+     *
+     * @param transaction the transaction's bytes
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record OutcomeOf(ByteString transaction) implements Query<JointTransaction.Outcome> {
         /**
@@ -148,11 +188,21 @@ public final class LedgerQueries {
         }
     }
 
-    /** Asks for a page of a holder's goods receipts, ascending by id. {@link Digest#ZERO} precedes all ids. */
+    /**
+     * Asks for a page of a holder's goods receipts, ascending by id. {@link Digest#ZERO} precedes all ids.
+     *
+     * @param holder the holder's key
+     * @param after the last id of the previous page
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record ReceiptsOf(ClientId holder, Digest after) implements Query<ReceiptPage> {}
 
-    /** Goods receipts, and whether their holder has further ones. */
+    /**
+     * Goods receipts, and whether their holder has further ones.
+     *
+     * @param receipts the receipts of this page
+     * @param hasMore whether another page follows
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record ReceiptPage(List<GoodsReceipt> receipts, boolean hasMore) {}
 
@@ -160,11 +210,21 @@ public final class LedgerQueries {
     @API(status = API.Status.EXPERIMENTAL)
     public record HopCount() implements Query<HopTotal> {}
 
-    /** The number of hops, and the mint from which the first hop of a coin comes. */
+    /**
+     * The number of hops, and the mint from which the first hop of a coin comes.
+     *
+     * @param hops the total over all coins
+     * @param mint the mint's key
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record HopTotal(long hops, ClientId mint) {}
 
-    /** Asks for existing hops after a hop number. A page never changes, so replicas agree on it while the ledger grows. */
+    /**
+     * Asks for existing hops after a hop number. A page never changes, so replicas agree on it while the ledger grows.
+     *
+     * @param after 0, or the number of the last hop that the reader has
+     * @param count how many hops to return
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record HopsAfter(long after, int count) implements Query<HopPage> {
         /**
@@ -182,13 +242,22 @@ public final class LedgerQueries {
         }
     }
 
-    /** Hops in order, and each of their receivers once. */
+    /**
+     * Hops in order, and each of their receivers once.
+     *
+     * @param hops the hops of this page
+     * @param receivers the keys to which {@link HopRow#receiver} refers
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record HopPage(List<HopRow> hops, List<ClientId> receivers) {}
 
     /**
      * One hop of a page.
      *
+     * @param serial the coin's serial number
+     * @param position the hop's place in the coin's trail, from 0
+     * @param kind the way in which the coin reached the receiver
+     * @param sequence the number of the batch that has moved the coin
      * @param receiver its index in the page's receivers, from 0
      * @param value the coin's value at position 0, and 0 at later ones
      */

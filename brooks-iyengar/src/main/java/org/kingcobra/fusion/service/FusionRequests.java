@@ -39,6 +39,7 @@ public final class FusionRequests {
      * {@link FusionStatus#CHANNEL_EXISTS} if the name is taken. Nobody else can take a name from a service.
      *
      * @param channel the short name, of 1 to 64 characters from {@code A-Z a-z 0-9 _ . : -}
+     * @param rules the channel's settings
      */
     @API(status = API.Status.STABLE)
     public record CreateChannel(String channel, ChannelRules rules) implements Command<FusionConfig> {
@@ -53,13 +54,21 @@ public final class FusionRequests {
         }
     }
 
-    /** Starts the next epoch of a channel, with the same period. Open rounds lose their readings, all alarms end, and exclusions stay. */
+    /**
+     * Starts the next epoch of a channel, with the same period. Open rounds lose their readings, all alarms end, and exclusions stay.
+     *
+     * @param channel the channel's name
+     * @param rules the settings that replace all present ones
+     */
     @API(status = API.Status.STABLE)
     public record ReconfigureChannel(String channel, ChannelRules rules) implements Command<FusionConfig> {}
 
     /**
      * Changes the half-width for the values that arrive from now on, and ends all alarms. Open rounds keep their readings. It is
      * refused with {@link FusionStatus#TAKES_NO_VALUES} or {@link FusionStatus#HALF_WIDTH_OUT_OF_RANGE}.
+     *
+     * @param channel the channel's name
+     * @param halfWidth how far a correct value may be from the truth
      */
     @API(status = API.Status.STABLE)
     public record SetHalfWidth(String channel, HalfWidth halfWidth) implements Command<FusionConfig> {}
@@ -71,18 +80,26 @@ public final class FusionRequests {
      * <p>The channel then tolerates tau faults among the other sensors, but always fewer than half of them. So two remaining
      * sensors must agree. It is refused with {@link FusionStatus#UNKNOWN_SENSOR} or {@link FusionStatus#NO_SENSOR_LEFT}.
      *
+     * @param channel the channel's name
      * @param sensor its name in the channel
      */
     @API(status = API.Status.STABLE)
     public record ExcludeSensor(String channel, String sensor) implements Command<Done> {}
 
-    /** Reverses {@link ExcludeSensor}. It has no effect on a sensor that is not excluded. */
+    /**
+     * Reverses {@link ExcludeSensor}. It has no effect on a sensor that is not excluded.
+     *
+     * @param channel the channel's name
+     * @param sensor its name in the channel
+     */
     @API(status = API.Status.STABLE)
     public record IncludeSensor(String channel, String sensor) implements Command<Done> {}
 
     /**
      * Deletes a channel with its rounds and records, and frees their storage. Open rounds get no result, even if they are
      * overdue. A service that needs those results should delete the channel in a timer that is due after them.
+     *
+     * @param channel the channel's name
      */
     @API(status = API.Status.STABLE)
     public record DeleteChannel(String channel) implements Command<Done> {}
@@ -97,6 +114,7 @@ public final class FusionRequests {
      *
      * @param channel its full name, also in a nested call
      * @param rules the {@link FusionConfig#digest()} under which the sensor has measured
+     * @param readings the intervals, each with its round
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record SubmitReadings(String channel, Digest rules, List<Reading> readings)
@@ -130,6 +148,9 @@ public final class FusionRequests {
      * <p>If all values are dropped for one reason, the command is refused with that status. Otherwise the answer has one
      * status for each value, so check them. A value that is {@link FusionStatus#BEYOND_THE_LIMITS} is not dropped: it is
      * recorded against its sensor, which the round lists as silent.
+     *
+     * @param channel the channel's name
+     * @param values the measurements, each with the name of its sensor
      */
     @API(status = API.Status.STABLE)
     public record SubmitValues(String channel, List<SensorValue> values) implements Command<List<FusionStatus>> {
@@ -149,11 +170,20 @@ public final class FusionRequests {
         }
     }
 
-    /** Accuses a sensor if it signed this reading to the client, while another one counts in the group. */
+    /**
+     * Accuses a sensor if it signed this reading to the client, while another one counts in the group.
+     *
+     * @param told the reading that the client has received from the sensor
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record ShowReading(SignedReading told) implements Command<Done> {}
 
-    /** Closes rounds of a channel that has no period, and answers with their results without regions. */
+    /**
+     * Closes rounds of a channel that has no period, and answers with their results without regions.
+     *
+     * @param channel the channel's name
+     * @param rounds the numbers of the rounds
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record CloseRounds(String channel, List<Long> rounds) implements Command<List<RoundAnswer>> {
         /**
@@ -167,15 +197,29 @@ public final class FusionRequests {
         }
     }
 
-    /** Reads the current configuration of a channel. */
+    /**
+     * Reads the current configuration of a channel.
+     *
+     * @param channel the channel's name
+     */
     @API(status = API.Status.STABLE)
     public record GetChannel(String channel) implements Query<FusionConfig> {}
 
-    /** Reads one result with its regions. A refusal says whether the round is open or forgotten. */
+    /**
+     * Reads one result with its regions. A refusal says whether the round is open or forgotten.
+     *
+     * @param channel the channel's name
+     * @param round the number of the round
+     */
     @API(status = API.Status.STABLE)
     public record GetRound(String channel, long round) implements Query<ClosedRound> {}
 
-    /** Reads results without their regions. Each round is named once, so the kept results bound the answer. */
+    /**
+     * Reads results without their regions. Each round is named once, so the kept results bound the answer.
+     *
+     * @param channel the channel's name
+     * @param rounds the numbers of the rounds
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record GetRounds(String channel, List<Long> rounds) implements Query<List<RoundAnswer>> {
         /**
@@ -191,7 +235,13 @@ public final class FusionRequests {
         }
     }
 
-    /** Reads the newest kept results, or those before a round. They come newest first, and without their regions. */
+    /**
+     * Reads the newest kept results, or those before a round. They come newest first, and without their regions.
+     *
+     * @param channel the channel's name
+     * @param count the most results to return, at least 1
+     * @param before an exclusive bound on the rounds' numbers; empty for the newest results
+     */
     @API(status = API.Status.STABLE)
     public record GetLatest(String channel, int count, Optional<Long> before) implements Query<List<ClosedRound>> {
         /**
@@ -215,6 +265,8 @@ public final class FusionRequests {
      * Reads the health of the channels that most need attention. For each {@link ChannelSummary.Condition}, these are the
      * stalest channels overall, of services, and of trusted owners. So other clients cannot hide those of trusted owners, even
      * by using a service.
+     *
+     * @param trustedOwners the keys whose channels the reader cares about
      */
     @API(status = API.Status.INTERNAL)
     public record GetSummaries(List<ClientId> trustedOwners) implements Query<ChannelOverview> {
@@ -252,11 +304,19 @@ public final class FusionRequests {
      * the round is open, only the sensor itself gets it.
      *
      * @param channel its full name, also in a nested call
+     * @param rules a {@link FusionConfig#digest()}
+     * @param sensor the sensor's key
+     * @param round the number of the round
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record GetReading(String channel, Digest rules, ClientId sensor, long round) implements Query<Reading> {}
 
-    /** Reads the record of a sensor, and the newest evidence against it. */
+    /**
+     * Reads the record of a sensor, and the newest evidence against it.
+     *
+     * @param channel the channel's name
+     * @param sensor the sensor's key
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record GetEvidence(String channel, ClientId sensor) implements Query<SensorFile> {}
 
@@ -268,16 +328,22 @@ public final class FusionRequests {
     @API(status = API.Status.STABLE)
     public record ListChannels(Optional<String> after) implements Query<List<String>> {}
 
-    /** Reads the score and state of each sensor of a channel. */
+    /**
+     * Reads the score and state of each sensor of a channel.
+     *
+     * @param channel the channel's name
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record GetSensors(String channel) implements Query<ChannelSensors> {}
 
     /**
      * The sensors of a channel.
      *
+     * @param config the current configuration
      * @param nextRound the lowest round that is neither closed nor skipped
      * @param records one for each sensor of the configuration, in the same order
      * @param excluded the ascending indexes of the sensors that the owner has excluded
+     * @param summary the health of the channel
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record ChannelSensors(
@@ -296,11 +362,21 @@ public final class FusionRequests {
         }
     }
 
-    /** One round of a request. The result is present if the status is {@link FusionStatus#ACCEPTED}. */
+    /**
+     * One round of a request. The result is present if the status is {@link FusionStatus#ACCEPTED}.
+     *
+     * @param status {@link FusionStatus#ACCEPTED}, or why there is no result
+     * @param round the result, without its regions
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record RoundAnswer(FusionStatus status, Optional<ClosedRound> round) {}
 
-    /** The record of a sensor, and the newest evidence against it, proofs first. */
+    /**
+     * The record of a sensor, and the newest evidence against it, proofs first.
+     *
+     * @param record the sensor's counts and scores
+     * @param evidence the kept evidence
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public record SensorFile(SensorRecord record, List<SensorEvidence> evidence) {}
 

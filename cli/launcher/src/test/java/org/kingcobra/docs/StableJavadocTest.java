@@ -46,6 +46,9 @@ class StableJavadocTest {
     private static final Pattern CLASS_OR_INTERFACE =
             Pattern.compile("(?m)^public [a-z -]*(?:class|interface) (?!\\w*Exception\\b)[^{]*\\{(?!})");
     private static final Pattern THREAD_SAFETY = Pattern.compile("(?i)thread[- ]safe");
+    private static final Pattern RECORD =
+            Pattern.compile("(?s)/\\*\\*(?>(.*?)\\*/)\\s*(?:@[^\n]*\\s*)*public record (\\w+)[^(]*\\((.*?\\))");
+    private static final Pattern COMPONENT = Pattern.compile(" ([a-z]\\w*)[,)]");
     private static final String WRAPPER = """
             import static org.junit.jupiter.api.Assertions.*;
             import com.example.Tickets;
@@ -95,6 +98,21 @@ class StableJavadocTest {
     @Test
     void doclintAcceptsEveryPublicAndProtectedMember() throws IOException {
         assertCompiles(SOURCES.keySet(), "-Xdoclint:all/protected");
+    }
+
+    /** The doclint of JDK 25 requires this, but that of JDK 17 does not. */
+    @Test
+    void everyPublicRecordDocumentsItsComponents() {
+        List<String> missing = SOURCES.values().stream()
+                .flatMap(source -> RECORD.matcher(source).results())
+                .flatMap(type -> COMPONENT
+                        .matcher(type.group(3))
+                        .results()
+                        .map(component -> component.group(1))
+                        .filter(name -> !type.group(1).contains("@param " + name + " "))
+                        .map(name -> type.group(2) + "." + name))
+                .toList();
+        assertEquals(List.of(), missing, "each of these components needs a @param tag");
     }
 
     @Test
