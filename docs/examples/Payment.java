@@ -12,7 +12,7 @@ public class Payment {
             group.client(mint).call(new LedgerCommands.Mint(1, 10, alice.id())); // ten coins of 1
             MacClient wallet = new MacClient(group.client(alice));
             MacCoin coin = wallet.coins().join().orThrow().get(0);
-            System.out.println(coin.move(bob.id()).join().statuses()); // prints: [DONE]
+            System.out.println(coin.move(bob.id()).join().orThrow().amount()); // prints: 1
             System.out.println(wallet.balance(alice.id()).join().orThrow()); // prints: 9
             System.out.println(wallet.balance(bob.id()).join().orThrow()); // prints: 1
         }

@@ -9,12 +9,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.VoteRing;
-import org.kingcobra.bft.state.TileStore;
 
 /** A disk whose faults are chosen by hand. */
 public final class TestStorage implements Storage {
     public final TreeMap<String, ByteString> files = new TreeMap<>();
-    private final TreeMap<String, ByteString> tiles = new TreeMap<>();
 
     private final TreeMap<String, ByteString> synced = new TreeMap<>();
     public final List<QuarantinedFiles> quarantined = new ArrayList<>();
@@ -73,8 +71,7 @@ public final class TestStorage implements Storage {
 
     @Override
     public byte[] read(String file, int offset, int length) {
-        byte[] bytes = TileStore.slice(retired.getOrDefault(file, read(file)), offset, length)
-                .toByteArray();
+        byte[] bytes = Storage.slice(retired.getOrDefault(file, read(file)), offset, length);
         pageBytesRead += bytes.length;
         return bytes;
     }
@@ -136,25 +133,6 @@ public final class TestStorage implements Storage {
 
     public void truncate(String file, int bytes) {
         replace(file, read(file).substring(0, bytes));
-    }
-
-    @Override
-    public Outcome writeTile(String file, ByteString bytes) {
-        if (bytes.size() > freeBytes) {
-            return Outcome.NO_SPACE;
-        }
-        tiles.put(file, bytes);
-        return Outcome.WRITTEN;
-    }
-
-    @Override
-    public ByteString readTile(String file, int offset, int length) {
-        return TileStore.slice(tiles.getOrDefault(file, ByteString.EMPTY), offset, length);
-    }
-
-    @Override
-    public void quarantine(String file) {
-        tiles.remove(file);
     }
 
     @Override

@@ -20,7 +20,6 @@ import org.kingcobra.fusion.service.ContractScore;
 import org.kingcobra.fusion.service.SensorAccused;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
-import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.market.MarketService.MarketCourt;
@@ -103,26 +102,18 @@ public final class CourtService implements StandingRegistry, MarketCourt {
                         .toList());
     }
 
-    /** The damage is the value of the whole slip, because none of it was honoured. */
     private void onDoubleSpend(DoubleSpendAttempted attempt, Invocation call) {
-        LedgerService ledger = call.service(LedgerService.class);
-        List<Spend> promised = DoubleSpend.decode(attempt.evidence())
-                .match(proof -> proof.slip().spends(), reason -> List.<Spend>of());
-        long damage = promised.stream()
-                .map(Spend::coin)
-                .distinct()
-                .mapToLong(ledger::value)
-                .sum();
-        Spend first = promised.get(0);
+        DoubleSpend proof = attempt.evidence();
+        Spend promised = proof.slip().spend();
         String subject = CourtReason.SLIP_NOT_HONOURED.with(
-                first.coin().serial(), first.hop(), attempt.receiver().abbreviated());
+                promised.coin().serial(), promised.hop(), promised.receiver().abbreviated());
         verdicts.prove(
                 new Offence.Prove(
                         Offence.named(Verdict.DOUBLE_SPEND),
-                        attempt.spender(),
+                        proof.accused(),
                         subject,
-                        attempt.evidence(),
-                        Optional.of(new Offence.Damage(attempt.receiver(), damage))),
+                        proof.encode(),
+                        Optional.of(new Offence.Damage(promised.receiver(), proof.value()))),
                 call);
     }
 

@@ -1,7 +1,6 @@
 package org.kingcobra.court;
 
 import java.time.Duration;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -11,14 +10,11 @@ import org.kingcobra.mac.Money;
 /**
  * Manages the court's ledger account, which holds the members' bonds and the arbitration fees.
  *
- * <p>A payout is first recorded as a debt, and a separate timer then pays it. A verdict therefore takes effect even if
- * the ledger cannot move the coins at that moment.
+ * <p>A payout is first recorded as a debt, and a separate timer then pays it. A verdict may reward hundreds of
+ * arbiters, and one command could not pay them all within the work limit. No storage quota refuses a timer's payment.
  */
 final class Treasury {
     private static final ClientId ACCOUNT = Money.account(Court.TAG);
-
-    /** A coin that has moved too often may move again in the ledger's next period. */
-    private static final Duration RETRY = Duration.ofMinutes(2);
 
     private record DebtDue(ClientId payee) {}
 
@@ -30,9 +26,9 @@ final class Treasury {
         service.timer(DebtDue.class, this::payOut);
     }
 
-    /** Takes an amount from the command's client, or refuses as the ledger does. */
+    /** Takes an amount from the command's client, or refuses for lack of money. No quota refuses the court its account. */
     void collect(long amount, String reference, Invocation call) {
-        call.call(new Money.Pay(ACCOUNT, amount, reference));
+        call.withoutQuota(() -> call.call(new Money.Pay(ACCOUNT, amount, reference)));
     }
 
     void pay(ClientId payee, long amount, Invocation call) {
@@ -49,15 +45,8 @@ final class Treasury {
     }
 
     private void payOut(DebtDue due, Invocation call) {
-        long amount = debts.get(due.payee).orElseThrow();
-        try {
-            long paid =
-                    call.call(due.payee.equals(ACCOUNT) ? new Money.Burn(amount) : new Money.Payout(due.payee, amount));
-            debts.remove(due.payee);
-            pay(due.payee, amount - paid, call);
-        } catch (RefusedException notNow) {
-            call.after(RETRY, due);
-        }
+        long amount = debts.remove(due.payee).orElseThrow();
+        call.call(due.payee.equals(ACCOUNT) ? new Money.Burn(amount) : new Money.Payout(due.payee, amount));
     }
 
     long owed() {

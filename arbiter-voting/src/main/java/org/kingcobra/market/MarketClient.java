@@ -7,9 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.Wallet;
 import org.kingcobra.market.MarketCommands.ListOffers;
 import org.kingcobra.market.MarketCommands.OfferPage;
 import org.kingcobra.market.MarketEvents.Removal;
@@ -26,12 +24,10 @@ import org.kingcobra.market.MarketEvents.RequestOpened;
  */
 public final class MarketClient {
     private final Client client;
-    private final Wallet wallet;
 
     /** Uses a client, and does not close it. */
     public MarketClient(Client client) {
         this.client = client;
-        wallet = Wallet.of(client);
     }
 
     /** The client of the same identity, which sends all other commands and queries as records. */
@@ -61,25 +57,9 @@ public final class MarketClient {
         });
     }
 
-    /**
-     * Publishes a request and pays into escrow. The {@link Wallet} records the order first, as it does a payment.
-     *
-     * @throws IllegalStateException if another payment of this client uses one of the coins
-     * @throws ClientException if nothing was sent and nothing will be: the coins are free
-     */
+    /** Publishes a request and pays into escrow. An order that is sent again pays once. */
     public CompletableFuture<Answer<ServiceRequest>> request(PurchaseOrder order) {
-        return wallet.send(client, order.coins(), order);
-    }
-
-    /** The outcome of an order that was sent again. */
-    public record Settled(PurchaseOrder order, Answer<ServiceRequest> answer) {}
-
-    /**
-     * Sends the unanswered orders again, and those that were answered just before a crash. The market takes each once.
-     * A program that restarts calls this before it orders anything.
-     */
-    public CompletableFuture<Answer<List<Settled>>> settle() {
-        return wallet.settle(client, PurchaseOrder.class, Settled::new).thenApply(Answer::done);
+        return client.submit(order);
     }
 
     /** Subscribes to every new request of a type, for any provider. See {@link Client#subscribe}. */

@@ -56,7 +56,6 @@ public final class MarketLimits {
 
     public static final int EVENT_BYTES = 64 << 20;
 
-    public static final int COINS_PER_REQUEST = 256;
     public static final int DECLINE_REASON_CHARACTERS = 256;
     /** Message ids whose boot epoch is further ahead of agreed time are refused. */
     public static final long BOOT_AHEAD_MICROS_MAX = DAY_MICROS;

@@ -14,6 +14,8 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.RequestType;
 import org.kingcobra.market.MarketEvents.Removal;
 
@@ -45,8 +47,7 @@ public final class MarketService {
                 MarketStatus.QUEUE_EMPTY,
                 MarketStatus.QUOTA_EXHAUSTED,
                 MarketStatus.MARKET_FULL,
-                MarketStatus.PAYMENT_NOT_HELD,
-                MarketStatus.PAYMENT_NOT_RELEASED);
+                MarketStatus.PAYMENT_NOT_HELD);
         registry = new OfferCatalog(service);
         book = new RequestStore(service);
         router = new SellerSelector(service, book, registry);
@@ -89,15 +90,32 @@ public final class MarketService {
     /**
      * Ends the escrow of a reply whose type has a dispute window. The court calls this.
      *
-     * @return whether the seller was paid. If the ledger cannot pay, or has refunded at its own deadline, the buyer keeps the price
+     * @return whether the seller was paid. If the escrow has expired, the buyer keeps the price
      */
     public static boolean settle(RequestId id, boolean toSeller, Invocation call) {
         return call.call(new Payments.SettleTrade(id, toSeller));
     }
 
-    /** Pays the court the fee that a reply holds in escrow. This needs no change, so it works in a full ledger. */
+    /** Pays the court the fee that a reply holds in escrow. */
     public static void payFee(RequestId id, Invocation call) {
         call.call(new Payments.PayFee(id));
+    }
+
+    /**
+     * Releases an escrow of the calling service for a trade. After an outage, its deadline may have passed.
+     *
+     * @return the amount that the payee has got. It is 0 after the deadline, and the payer then has its money back
+     */
+    public static long releaseUnlessExpired(EscrowId escrow, Invocation call) {
+        try {
+            return call.call(new Money.Release(escrow));
+        } catch (RefusedException refusal) {
+            if (!refusal.is(LedgerStatus.DEADLINE_PASSED) && !refusal.is(LedgerStatus.ESCROW_UNKNOWN)) {
+                throw refusal;
+            }
+            call.call(new Money.Refund(escrow));
+            return 0;
+        }
     }
 
     /** The escrow that holds the price of an unsettled request. A free request has none. */
@@ -116,12 +134,12 @@ public final class MarketService {
      */
     public void lost(TypeId type, ClientId buyer, ClientId seller, long warranty, Invocation call) {
         registry.lose(type, seller, warranty);
-        onAccountOf(buyer, () -> router.addSetback(type, buyer, seller, call));
+        onAccountOf(buyer, call, () -> router.addSetback(type, buyer, seller, call));
     }
 
     /** Takes a step of a trade that is under way. Its buyer's account gets the bytes, and no quota refuses them. */
-    public void onAccountOf(ClientId buyer, Runnable step) {
-        book.onAccountOf(buyer, () -> {
+    public static void onAccountOf(ClientId buyer, Invocation call, Runnable step) {
+        call.withoutQuota(buyer, () -> {
             step.run();
             return Done.DONE;
         });

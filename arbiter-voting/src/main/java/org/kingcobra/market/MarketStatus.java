@@ -95,8 +95,6 @@ public enum MarketStatus {
     PAYMENT_IS_NOT_THE_PRICE,
     /** The ledger has refused the escrow for the payment. The explanation is its status. */
     PAYMENT_NOT_HELD,
-    /** The ledger cannot pay the provider now. The explanation is its status, and the request stays open. */
-    PAYMENT_NOT_RELEASED,
     /** Only the court ends the escrow of a reply that can be disputed. */
     ONLY_FOR_THE_COURT
 }

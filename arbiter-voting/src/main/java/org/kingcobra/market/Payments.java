@@ -24,7 +24,7 @@ import org.kingcobra.market.ServiceRequest.RequestTerms;
  * the buyer can always afford to dispute the delivery.
  */
 final class Payments {
-    /** An amount of 0 has no escrow. */
+    /** An amount of 0 has no escrow, which saves its storage and its timer. */
     private record HeldMoney(Optional<EscrowId> price, Optional<EscrowId> fee) {}
 
     /** The court's command to pay it the fee. The ledger lets only the market close its escrows. */
@@ -79,16 +79,18 @@ final class Payments {
                 payee,
                 amount,
                 timeout(request.terms(), call),
-                "order " + request.id().message(),
-                Optional.empty());
+                "order " + request.id().message());
         return Optional.of(call.call(new Money.HoldFor(request.buyer(), hold)).escrow());
     }
 
     private static EscrowId holdCoins(RequestTerms terms, List<CoinId> coins, Invocation call) {
-        Money.Held held = ask(
-                new Money.HoldCoins(terms.provider(), coins, timeout(terms, call)),
-                MarketStatus.PAYMENT_NOT_HELD,
-                call);
+        Money.Held held;
+        try {
+            held = call.call(new Money.HoldCoins(terms.provider(), coins, timeout(terms, call)));
+        } catch (RefusedException refusal) {
+            throw new RefusedException(
+                    MarketStatus.PAYMENT_NOT_HELD, refusal.reply().statusName());
+        }
         call.require(
                 held.value() == terms.price(),
                 MarketStatus.PAYMENT_IS_NOT_THE_PRICE,
@@ -100,10 +102,11 @@ final class Payments {
         return Duration.of(terms.escrowEndMicros() - call.nowMicros(), ChronoUnit.MICROS);
     }
 
-    /** Pays the provider and returns the fee, or refuses. */
-    void release(RequestId id, Invocation call) {
-        escrow(id).ifPresent(price -> ask(new Money.Release(price), MarketStatus.PAYMENT_NOT_RELEASED, call));
-        close(escrows.remove(id).orElseThrow().fee, call);
+    /** Pays the provider and returns the fee. Answers false if the escrow has expired, which a reply never finds. */
+    boolean release(RequestId id, Invocation call) {
+        HeldMoney held = escrows.remove(id).orElseThrow();
+        close(held.fee, call);
+        return held.price.isEmpty() || MarketService.releaseUnlessExpired(held.price.get(), call) > 0;
     }
 
     /** Returns price and fee to the buyer. */
@@ -114,28 +117,14 @@ final class Payments {
     }
 
     private boolean settle(SettleTrade trade, Invocation call) {
-        if (!trade.toSeller) {
-            refund(trade.request, call);
-            return false;
+        if (trade.toSeller) {
+            return release(trade.request, call);
         }
-        try {
-            release(trade.request, call);
-            return true;
-        } catch (RefusedException unpayable) {
-            refund(trade.request, call);
-            return false;
-        }
+        refund(trade.request, call);
+        return false;
     }
 
     private static void close(Optional<EscrowId> escrow, Invocation call) {
         escrow.ifPresent(id -> call.call(new Money.Refund(id)));
-    }
-
-    private static <R> R ask(Command<R> command, MarketStatus otherwise, Invocation call) {
-        try {
-            return call.call(command);
-        } catch (RefusedException refusal) {
-            throw new RefusedException(otherwise, refusal.reply().statusName());
-        }
     }
 }

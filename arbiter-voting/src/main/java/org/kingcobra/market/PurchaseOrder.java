@@ -1,7 +1,5 @@
 package org.kingcobra.market;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +14,8 @@ import org.kingcobra.mac.CoinId;
  * @param provider the seller that the buyer chooses; if empty, the market selects a seller
  * @param price the maximum that the buyer pays; if coins are specified, it must equal the quoted price
  * @param coins empty to pay by amount, as {@link MarketCommands.Buy} does. Otherwise the coins must add up to the
- *     price, and the order is never rerouted to another seller
+ *     price, and the order is never rerouted to another seller. The ledger merges them into one coin, and refuses
+ *     the order if one of them has been spent or merged
  * @param timeFrameMicros how long the buyer waits; 0 stands for the offer's time frame
  * @param terms if empty, {@link OrderTerms#DEFAULT}
  */
@@ -33,18 +32,12 @@ public record PurchaseOrder(
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if the price, the body, the number of coins or the time frame is outside the
-     *     {@link MarketLimits}
+     * @throws IllegalArgumentException if the price, the body or the time frame is outside the {@link MarketLimits}
      */
     public PurchaseOrder {
         MarketArguments.price(price);
         MarketArguments.body(body);
         coins = List.copyOf(coins);
-        checkArgument(
-                coins.size() <= MarketLimits.COINS_PER_REQUEST,
-                "expected at most %s coins, got %s",
-                MarketLimits.COINS_PER_REQUEST,
-                coins.size());
         MarketArguments.timeFrame(timeFrameMicros);
     }
 

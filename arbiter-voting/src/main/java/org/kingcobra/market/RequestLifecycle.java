@@ -221,14 +221,14 @@ final class RequestLifecycle {
             throw SellerSelector.uncovered();
         }
 
-        return book.onAccountOf(
+        return call.withoutQuota(
                 request.buyer(),
                 () -> close(request, Settlement.replied(reply.charge(), call.nowMicros(), reply.goods()), call));
     }
 
     private ServiceRequest decline(DeclineRequest decline, Invocation call) {
         ServiceRequest request = awaitingReply(decline.request(), call);
-        return book.onAccountOf(
+        return call.withoutQuota(
                 request.buyer(), () -> fail(request, Settlement.declined(call.nowMicros(), decline.reason()), call));
     }
 
@@ -243,7 +243,7 @@ final class RequestLifecycle {
     }
 
     private void expire(RequestId id, Invocation call) {
-        book.onAccountOf(
+        call.withoutQuota(
                 id.buyer(), () -> fail(book.get(id).orElseThrow(), Settlement.expired(call.nowMicros()), call));
     }
 

@@ -5,7 +5,6 @@ import static org.kingcobra.bft.model.Invariants.check;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -13,7 +12,6 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
-import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.market.ServiceRequest.Settlement;
 
 /**
@@ -38,7 +36,6 @@ final class RequestStore {
     private record RetentionEnd(RequestId request) {}
 
     private final ServiceMap<RequestId, StoredRequest> requests;
-    private final WorkMeter work;
 
     /** An order pays for its goods in advance, so that replies cannot take an account beyond its quota. */
     private final ServiceMap<RequestId, ByteString> reserved;
@@ -57,7 +54,6 @@ final class RequestStore {
 
     RequestStore(Definition service) {
         requests = service.map("requests", RequestId.class, StoredRequest.class);
-        work = service.space().work();
         reserved = service.map("room-for-goods", RequestId.class, ByteString.class);
         openByProvider = service.map("open-by-provider", OpenByProvider.class, Done.class);
 
@@ -86,17 +82,6 @@ final class RequestStore {
                 .limit(MarketLimits.LISTED_REQUESTS)
                 .map(OpenByProvider::request)
                 .toList();
-    }
-
-    /** Takes a later step of a trade. The buyer's account gets its bytes, and no quota refuses them. */
-    <T> T onAccountOf(ClientId buyer, Supplier<T> step) {
-        WorkMeter.Payer sender = work.payer().orElseThrow();
-        work.chargeTo(buyer, /* hasQuota= */ false);
-        try {
-            return step.get();
-        } finally {
-            work.chargeTo(sender.client(), sender.hasQuota());
-        }
     }
 
     /** Adds an open request, or refuses if its buyer has reached a limit. */

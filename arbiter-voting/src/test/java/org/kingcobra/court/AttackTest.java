@@ -194,7 +194,7 @@ class AttackTest {
         assertEquals(Qos.INITIAL_MILLIONTHS, seller.record().availability().qosMillionths());
     }
 
-    /** Two members pay their bonds in small coins, and get large ones back. One payment holds at most 4,096 coins. */
+    /** Two members pay their bonds in small coins, and get large ones back. */
     @Test
     void smallCoinsInTheCourtsAccountLockNoBond() {
         long bond = 5_000;
@@ -205,7 +205,7 @@ class AttackTest {
         List<Party> attackers = List.of(court.party("first", 0), court.party("second", 0));
         attackers.forEach(attacker -> court.authority.call(new Mint(1_000, 1, attacker.key)));
         for (Party attacker : attackers) {
-            court.authority.call(new Mint(1, 4_000, attacker.key));
+            IntStream.range(0, 125).forEach(i -> court.authority.call(new Mint(1, 32, attacker.key)));
             attacker.client.call(new Join("attacker"));
             attacker.client.call(new Leave());
         }

@@ -36,9 +36,8 @@ import org.kingcobra.court.client.Litigant;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.DefineType;
@@ -193,8 +192,7 @@ final class CourtFixture {
         }
 
         ServiceRequest order(TypeId type, Optional<ClientId> seller, long price, String body) {
-            CoinId coin = authority.call(new LedgerQueries.NextSerial());
-            authority.call(new Mint(price, 1, key));
+            CoinId coin = authority.call(new MintAmount(price, key)).first();
             MessageId id = new MessageId(0, START_MICROS / 1_000, ++messages);
             return client.call(new PurchaseOrder(
                     id, type, seller, price, List.of(coin), 0, ByteString.copyFromUtf8(body), Optional.empty()));
@@ -215,10 +213,10 @@ final class CourtFixture {
         }
     }
 
-    /** A key with this much money, in coins of 100. */
+    /** A key with this much money. */
     Party party(String name, int money) {
         if (money > 0) {
-            authority.call(new Mint(100, money / 100, key(name)));
+            authority.call(new MintAmount(money, key(name)));
         }
         return new Party(name);
     }

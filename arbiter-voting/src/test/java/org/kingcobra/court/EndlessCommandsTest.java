@@ -81,7 +81,7 @@ class EndlessCommandsTest {
             for (; done < REPEATS; done++) {
                 Client eve = group.client("eve " + done / keyUses);
                 if (done % keyUses == 0) {
-                    group.mint(eve.id(), 100);
+                    fund(flood, eve);
                 }
                 send(flood, eve, done);
             }
@@ -98,8 +98,15 @@ class EndlessCommandsTest {
                     refusal::toString);
         }
         assertTrue(group.storage.usedBytes() < 3 * PartyMarket.STORAGE_BYTES / 2, "the storage is overdrawn");
-        group.mint(group.client("ann").id(), 100);
+        fund(flood, group.client("ann"));
         send(flood, group.client("ann"), REPEATS);
+    }
+
+    /** The mint is charged for each account that it opens, so its quota would end a flood of subscribers too early. */
+    private void fund(Flood flood, Client client) {
+        if (flood != Flood.SUBSCRIPTIONS) {
+            group.mint(client.id(), 100);
+        }
     }
 
     private void join(Client client) {

@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
@@ -253,13 +252,7 @@ class OverdueWorkProperties {
                 note("echo " + echo.next().id(), call);
                 call.broadcast(echo);
             });
-            service.on(
-                    EscrowRefunded.class,
-                    (refund, call) -> note(
-                            "refund "
-                                    + HexFormat.of()
-                                            .formatHex(refund.id().name().toByteArray()),
-                            call));
+            service.on(EscrowRefunded.class, (refund, call) -> note("refund " + refund.id(), call));
             service.on(RequestClosed.class, (closed, call) -> {
                 if (closed.request().state() == RequestState.EXPIRED) {
                     note("expiry", call);

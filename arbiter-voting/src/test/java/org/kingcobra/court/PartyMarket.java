@@ -35,16 +35,11 @@ final class PartyMarket {
     private record Probe(StorageBudget storage) {}
 
     PartyMarket() {
-        this(LedgerConfiguration.Budget.DEFAULT);
-    }
-
-    PartyMarket(LedgerConfiguration.Budget budget) {
         ClientId mint = CourtFixture.key("judge");
-        LedgerConfiguration defaults = LedgerConfiguration.defaults(mint, 1_000_000_000);
         harness = ServiceHarness.ofParties(
                 List.of("judge", "ann", "bob", "eve", "sam"),
                 3,
-                Ledger.mount(new LedgerConfiguration(mint, defaults.supplyCap(), defaults.denominations(), budget)),
+                Ledger.mount(LedgerConfiguration.defaults(mint, 1_000_000_000)),
                 MarketService.mount(mint),
                 Court.mount(
                         CourtRules.defaults(

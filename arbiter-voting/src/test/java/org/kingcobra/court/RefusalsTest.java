@@ -8,17 +8,13 @@ import static org.kingcobra.court.CourtFixture.key;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Attend;
 import org.kingcobra.court.CourtCommands.Concede;
@@ -29,18 +25,12 @@ import org.kingcobra.court.CourtCommands.RevealNonce;
 import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.CourtFixture.Party;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
-import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
-import org.kingcobra.market.MarketCommands;
 import org.kingcobra.market.MarketCommands.DefineType;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
 import org.kingcobra.market.MarketCommands.ReplyToRequest;
 import org.kingcobra.market.MarketService;
-import org.kingcobra.market.MarketStatus;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.TypeId;
 import org.kingcobra.market.TypeTerms;
@@ -50,7 +40,7 @@ class RefusalsTest {
     private final CourtFixture court = CourtFixture.withRoll(5, 0, Services.mount("bailiff", RefusalsTest::bailiff));
 
     /** Tries to pay out the escrow of a request, behind the market's back. */
-    record Seize(RequestId request) implements Command<Answer.Done> {}
+    record Seize(RequestId request) implements Command<Long> {}
 
     private static Object bailiff(Definition service) {
         service.command(
@@ -100,32 +90,5 @@ class RefusalsTest {
 
         seller.client.call(new ReplyToRequest(request, PRICE, GOOD));
         assertEquals(PRICE, seller.balance());
-    }
-
-    @Test
-    void aReplyThatTheLedgerCannotPayForIsRefused() {
-        AtomicBoolean isFull = new AtomicBoolean();
-        Mount ledger = Services.mount(
-                Ledger.TAG,
-                Ledger.NAME,
-                service -> new LedgerService(
-                        LedgerConfiguration.defaults(key("buyer"), PRICE),
-                        service.guardedBy(call -> call.require(!isFull.get(), LedgerStatus.LEDGER_FULL))));
-        ServiceHarness harness = ServiceHarness.with(ledger, MarketService.mount(key("buyer")));
-        harness.advanceTo(1_000_000);
-        Client buyer = harness.client("buyer");
-        Client seller = harness.client("seller");
-        TypeId type = new TypeId(2);
-        buyer.call(new LedgerCommands.MintAmount(PRICE, buyer.id()));
-        seller.call(new DefineType(type, "advice", Optional.empty()));
-        seller.call(new RegisterOffer(type, "advice", PRICE, 0, Optional.empty()));
-        RequestId request =
-                buyer.call(new MarketCommands.Buy(type, PRICE, "help")).request();
-
-        isFull.set(true);
-        assertRefused(MarketStatus.PAYMENT_NOT_RELEASED, seller, new ReplyToRequest(request, PRICE, GOOD));
-        isFull.set(false);
-        seller.call(new ReplyToRequest(request, PRICE, GOOD));
-        assertEquals(PRICE, harness.service(LedgerService.class).balance(seller.id()));
     }
 }

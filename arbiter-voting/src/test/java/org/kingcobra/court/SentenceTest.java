@@ -24,7 +24,6 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
@@ -56,9 +55,9 @@ import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.DoubleSpend;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
@@ -105,10 +104,8 @@ class SentenceTest {
     private PaymentSlip promiseAndSpend(Party payer, long value, Party receiver) {
         CoinId coin = court.authority.call(new Mint(value, 1, payer.key)).first();
         PaymentSlip slip = PaymentSlip.sign(
-                ServiceHarness.groupId(), payer.identity, 0, List.of(new Spend(coin, 0, receiver.key)), Long.MAX_VALUE);
-        payer.client
-                .execute(Ledger.TAG, LedgerCommands.transfer(List.of(new Spend(coin, 0, key("accomplice")))))
-                .orThrow();
+                ServiceHarness.groupId(), payer.identity, new Spend(coin, 0, receiver.key), Long.MAX_VALUE);
+        payer.client.call(new Transfer(List.of(new Spend(coin, 0, key("accomplice")))));
         return slip;
     }
 
@@ -132,21 +129,14 @@ class SentenceTest {
         assertEquals(
                 "",
                 DoubleSpend.decode(proof.evidence())
-                        .match(
-                                spent -> spent.reasonAgainst(ServiceHarness.groupId(), Ed25519.fastest()),
-                                reason -> reason));
+                        .match(spent -> spent.reasonAgainst(ServiceHarness.groupId()), reason -> reason));
 
         Party second = court.party("second victim", 0);
         redeem(second, promiseAndSpend(eve, 20, second));
         assertEquals(20, second.balance());
-        long retired = court.ledger().supply().retired();
-        long minted = court.ledger().supply().minted();
+        assertEquals(0, court.ledger().supply().retired());
         court.pass(MONTH);
-        assertEquals(
-                60,
-                court.ledger().supply().retired()
-                        - retired
-                        - (court.ledger().supply().minted() - minted));
+        assertEquals(60, court.ledger().supply().retired());
         assertEquals(
                 List.of(Standing.UNBONDED, "", 0L),
                 List.of(eve.record().standing(), eve.record().name(), eve.balance()));
@@ -253,9 +243,7 @@ class SentenceTest {
                         .seats());
 
         CoinId coin = court.authority.call(new Mint(1, 1, eve.key)).first();
-        eve.client
-                .execute(Ledger.TAG, LedgerCommands.transfer(List.of(new Spend(coin, 0, victim.key))))
-                .orThrow();
+        eve.client.call(new Transfer(List.of(new Spend(coin, 0, victim.key))));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.kingcobra.court;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.PRICE;
@@ -8,16 +9,18 @@ import static org.kingcobra.court.CourtFixture.PRICE;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
-import org.kingcobra.mac.LedgerConfiguration.Budget;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.Buy;
@@ -28,12 +31,9 @@ import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.TypeTerms;
 
-/** Disputes and settlements while the ledger has no room for change or escrows. */
+/** Neither small coins nor a full storage quota can block a bond, a dispute or a settlement. */
 class StrainedLedgerTest {
-    private static final int ESCROWS = 120;
-
-    private final PartyMarket market = new PartyMarket(new Budget(
-            Budget.DEFAULT.coinMoves(), Budget.DEFAULT.periodMicros(), ESCROWS, Budget.DEFAULT.escrowMicros()));
+    private final PartyMarket market = new PartyMarket();
     private final Client mint = market.client("judge");
     private final Client buyer = market.client("ann");
     private final Client seller = market.client("sam");
@@ -49,65 +49,88 @@ class StrainedLedgerTest {
         return request;
     }
 
-    private RequestId tradeInWholeCoins() {
+    private RequestId fundedTrade() {
         market.mint(seller.id(), 1_000);
         mint.call(new MintAmount(PRICE + 5, buyer.id()));
         return trade(PRICE);
     }
 
-    /** No party can fill the table of coins, so the table shrinks instead. */
-    private void leaveNoRoomForCoins() {
-        market.mint(mint.id(), 1_000);
-        market.storage.assumeHeap(0);
-        Answer<?> answer = mint.submit(new Money.Pay(buyer.id(), 1)).join();
-        assertTrue(answer.explanation().contains("no room for more coins"), answer::toString);
+    /** Old payments make room for new accounts, so each client opens accounts until it is refused. */
+    private void exhaustQuotas(Client... clients) {
+        market.mint(mint.id(), 1);
+        market.storage.limitTo(1);
+        for (Client client : clients) {
+            RefusedException refusal = assertThrows(RefusedException.class, () -> {
+                for (int i = 0; i < 100; i++) {
+                    market.mint(client.id(), 1);
+                    client.call(new Money.Pay(CourtFixture.key(client.id() + " pays " + i), 1));
+                }
+            });
+            assertTrue(refusal.is(CoreStatus.STORAGE_QUOTA_EXHAUSTED), refusal::toString);
+            client.call(new Money.Pay(mint.id(), 1));
+        }
     }
 
-    /** Gifts of small coins make the ledger merge the next coin that their receiver gets. */
-    private void sendDust(ClientId receiver, int coins) {
-        IntStream.range(0, coins).forEach(coin -> mint.call(new MintAmount(5, receiver)));
+    private void sendCents(ClientId receiver, int count) {
+        for (int left = count; left > 0; left -= Ledger.COINS_MAX) {
+            mint.call(new Mint(1, Math.min(left, Ledger.COINS_MAX), receiver));
+        }
+    }
+
+    @AfterEach
+    void theBooksAreRight() {
+        assertEquals(List.of(), ledger.audit());
+        assertEquals(
+                market.harness.service(CourtService.class).liabilities(), ledger.balance(Money.account(Court.TAG)));
     }
 
     @Test
-    void aDisputeNeedsNoChange() {
-        RequestId request = tradeInWholeCoins();
-        sendDust(buyer.id(), 31);
-        mint.call(new MintAmount(10, buyer.id()));
-        leaveNoRoomForCoins();
-        buyer.call(new Dispute(request, Optional.empty()));
-        assertEquals(
-                List.of(165L, 105L), List.of(ledger.balance(buyer.id()), ledger.balance(Money.account(Court.TAG))));
+    void aSellerIsPaidAlthoughItsBuyerHasReceivedFourThousandSingleCents() {
+        market.mint(seller.id(), 200_100);
+        sendCents(buyer.id(), 4_000);
+        market.mint(buyer.id(), 46_005);
+        trade(50_000);
+
+        market.harness.advance(Duration.ofHours(2));
+
+        assertEquals(List.of(5L, 250_000L), List.of(ledger.stake(buyer.id()), ledger.balance(seller.id())));
     }
 
     @Test
-    void theCourtPaysItsDebtsOnceThereIsRoomForCoins() {
-        long number = buyer.call(new Dispute(tradeInWholeCoins(), Optional.empty()));
-        sendDust(Money.account(Court.TAG), 31);
-        leaveNoRoomForCoins();
-        seller.call(new Concede(number));
-        market.storage.assumeHeap(Long.MAX_VALUE);
-        market.harness.advance(Duration.ofHours(1));
+    void aFullQuotaBlocksNoSettlement() {
+        RequestId request = fundedTrade();
+        sendCents(seller.id(), 31);
+        exhaustQuotas(buyer, seller);
+
+        buyer.call(new CourtCommands.AcceptGoods(request));
+
+        assertEquals(List.of(5L, 931 + PRICE), List.of(ledger.balance(buyer.id()), ledger.balance(seller.id())));
+    }
+
+    @Test
+    void aFullQuotaBlocksNeitherADisputeNorThePaymentsOfItsVerdict() {
+        RequestId request = fundedTrade();
+        sendCents(buyer.id(), 31);
+        exhaustQuotas(buyer, seller);
+
+        seller.call(new Concede(buyer.call(new Dispute(request, Optional.empty()))));
+        market.harness.advance(Duration.ofSeconds(1));
+
         assertEquals(
-                List.of(PRICE + 5, 2 * PRICE),
+                List.of(31 + PRICE + 5, 2 * PRICE),
                 List.of(ledger.balance(buyer.id()), ledger.supply().retired()));
     }
 
     @Test
-    void aBuyerUsesUpNeitherTheEscrowsOfASellerNorItsCoinsForDeposits() {
-        buyer.call(new CourtCommands.AcceptGoods(tradeInWholeCoins()));
-        Client rival = market.client("eve");
-        market.mint(rival.id(), 20_000);
-        market.mint(buyer.id(), PRICE);
-        List<RequestId> orders = IntStream.range(0, 24)
-                .mapToObj(i -> rival.call(new Buy(GOODS, PRICE, "order")).request())
-                .toList();
-        long before = ledger.balance(seller.id());
-        long delivered = orders.stream()
-                .filter(order ->
-                        seller.submit(new Deliver(order, "good")).join().isDone())
-                .count();
-        seller.call(new Deliver(buyer.call(new Buy(GOODS, PRICE, "order")).request(), "good"));
-        assertEquals(ESCROWS / 2 - 2 * orders.size(), delivered);
-        assertEquals(before - (delivered + 1) * 2 * PRICE, ledger.balance(seller.id()));
+    void aFullQuotaBlocksNeitherTheFirstBondNorItsReturn() {
+        sendCents(seller.id(), 100);
+        exhaustQuotas(seller);
+
+        seller.call(new Join("sam"));
+        assertEquals(0, ledger.balance(seller.id()));
+        seller.call(new CourtCommands.Leave());
+        market.harness.advance(CourtRules.NOTICE.plusDays(1));
+
+        assertEquals(100, ledger.balance(seller.id()));
     }
 }

@@ -28,6 +28,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -90,7 +91,7 @@ final class MarketBench {
 
     /** Nobody offers anything yet, and agreed time is not known. */
     static MarketBench beforeTime() {
-        return withoutMoney(new LedgerConfiguration(MINT.id(), 1_000_000, List.of((long) COIN_VALUE)));
+        return withoutMoney(LedgerConfiguration.defaults(MINT.id(), 1_000_000));
     }
 
     static MarketBench withoutMoney(LedgerConfiguration money) {
@@ -100,6 +101,7 @@ final class MarketBench {
                         new Mount(1, "stakes", state -> new Stakes(stakes, new TreeSet<>())),
                         Ledger.mount(money),
                         MarketService.mount(AUTHORITY.id()),
+                        IdempotencyService.mount(),
                         Witness.MOUNT),
                 stakes);
     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
@@ -28,12 +29,11 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
-import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
-import org.kingcobra.mac.Spend;
 import org.kingcobra.market.MarketCommands.DeclineRequest;
 import org.kingcobra.market.MarketCommands.DefineType;
 import org.kingcobra.market.MarketCommands.ListOpenRequests;
@@ -110,9 +110,9 @@ class RequestLifecycleTest {
         while (open.size() < 2 * MarketLimits.LISTED_REQUESTS) {
             Identity buyer = ServiceHarness.identity("buyer " + open.size());
             Identity provider = open.size() < MarketLimits.LISTED_REQUESTS ? SIMON : SALLY;
-            done(bench.harness.client(MINT).submit(new Mint(10, each, buyer.id())));
-            List<PurchaseOrder> orders = coins(21 + open.size(), each).stream()
-                    .map(coin -> bench.haircut(buyer, provider, List.of(coin)))
+            done(bench.harness.client(MINT).submit(new Mint(10L * each, 1, buyer.id())));
+            List<PurchaseOrder> orders = Stream.generate(() -> bench.haircut(buyer, provider, List.of()))
+                    .limit(each)
                     .toList();
             bench.harness.executeTogether(
                     buyer,
@@ -205,36 +205,6 @@ class RequestLifecycleTest {
         assertEquals(70, bench.balance(BELLA));
     }
 
-    /** Boris has filled half of the table of escrows with one penny each. */
-    @Test
-    void aCheapOrderIsAcceptedAlthoughSmallEscrowsCrowdTheLedger() {
-        var budget = new LedgerConfiguration.Budget(250, 1_000_000, 10, 48 * HOUR);
-        MarketBench crowded =
-                MarketBench.withoutMoney(new LedgerConfiguration(MINT.id(), 1_000_000, List.of(1L), budget));
-        crowded.harness.execute(MINT, new Mint(1, 100, BORIS.id()));
-        crowded.harness.execute(MINT, new Mint(1, 40, BELLA.id()));
-        crowded.harness.advanceTo(START);
-        for (int coin = 1; coin <= 5; coin++) {
-            List<Spend> penny = List.of(new Spend(new CoinId(coin), 0, SIMON.id()));
-            done(crowded.harness.execute(BORIS, new OpenEscrow(penny, START + HOUR)));
-        }
-        done(crowded.client(SALLY).submit(new DefineType(HAIRCUT, "haircut", Optional.empty())));
-        done(crowded.client(SALLY).submit(new RegisterOffer(HAIRCUT, "sallys-salon", 1, HOUR, Optional.empty())));
-        PurchaseOrder order = new PurchaseOrder(
-                crowded.nextId(BELLA),
-                HAIRCUT,
-                Optional.empty(),
-                1,
-                coins(101, 1),
-                0,
-                ByteString.EMPTY,
-                Optional.empty());
-        ServiceRequest open = done(crowded.trader(BELLA).request(order));
-        assertEquals(11, crowded.balance(BELLA), "a deposit of 28 is locked with the penny");
-        done(crowded.client(SALLY).submit(new ReplyToRequest(open.id(), 1, bytes("cut"))));
-        assertEquals(39, crowded.balance(BELLA));
-    }
-
     @Test
     void aRefusalByAServiceAboveMovesNeitherMoneyNorGoods() {
         ServiceRequest open = bench.published(1);
@@ -293,13 +263,13 @@ class RequestLifecycleTest {
 
     @Test
     void oneCoinNamedOftenBuysNothingHoweverMuchItIsWorth() {
-        long huge = LedgerConfiguration.DENOMINATION_MAX;
-        MarketBench rich = MarketBench.withoutMoney(new LedgerConfiguration(MINT.id(), Long.MAX_VALUE, List.of(huge)));
-        rich.harness.execute(MINT, new Mint(huge, 1, BELLA.id()));
+        long huge = Long.MAX_VALUE;
+        MarketBench rich = MarketBench.withoutMoney(LedgerConfiguration.defaults(MINT.id(), huge));
+        done(rich.harness.execute(MINT, new Mint(huge, 1, BELLA.id())));
         rich.harness.advanceTo(START);
         done(rich.client(SALLY).submit(new DefineType(HAIRCUT, "haircut", Optional.empty())));
         done(rich.client(SALLY).submit(new RegisterOffer(HAIRCUT, "sallys-salon", 30, HOUR, Optional.empty())));
-        List<CoinId> named = Collections.nCopies(MarketLimits.COINS_PER_REQUEST, new CoinId(1));
+        List<CoinId> named = Collections.nCopies(Ledger.COINS_MAX, new CoinId(1));
         rich.refused(
                 MarketStatus.PAYMENT_NOT_HELD, () -> rich.trader(BELLA).request(rich.haircut(BELLA, SALLY, named)));
     }

@@ -29,6 +29,7 @@ import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
 import org.kingcobra.market.MarketCommands.ReplyToRequest;
@@ -106,7 +107,9 @@ class RequestProperties {
         private void request(Identity buyer, Identity seller, int number) {
             int first = number == 19 ? 1 : nextCoin.merge(buyer.id(), 3, Integer::sum) - 3;
             int ofBuyer = 1 + first % (MarketBench.COINS_EACH - 2) + (buyer == BORIS ? MarketBench.COINS_EACH : 0);
-            PurchaseOrder order = bench.haircut(buyer, seller, coins(ofBuyer, seller == SALLY ? 3 : 1));
+            List<CoinId> named = coins(ofBuyer, seller == SALLY ? 3 : 1);
+            boolean isMerged = bench.ledger().owner(named.get(0)).isEmpty();
+            PurchaseOrder order = bench.haircut(buyer, seller, isMerged ? List.of() : named);
             Answer<ServiceRequest> answer = bench.trader(buyer).request(order).join();
             note(answer);
             answer.value().map(ServiceRequest::id).ifPresent(requests::add);

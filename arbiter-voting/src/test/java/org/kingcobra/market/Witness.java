@@ -11,7 +11,7 @@ import org.kingcobra.market.ServiceRequest.RequestState;
 
 /** A service above the market that records all events, and can refuse one kind of event. */
 final class Witness {
-    static final int TAG = 9;
+    static final int TAG = 90;
     static final Mount MOUNT = Services.mount(TAG, "witness", Witness::new);
 
     private final List<Object> heard = new ArrayList<>();

@@ -22,13 +22,12 @@ public final class BenchRun {
 
     private static final int IN_FLIGHT = 64;
 
-    public static final Pipeline.Shape PIPELINED = new Pipeline.Shape(CLIENTS, IN_FLIGHT, 1);
+    public static final Pipeline.Shape PIPELINED = new Pipeline.Shape(CLIENTS, IN_FLIGHT);
 
     /** Each operation is signed alone. The timeouts are so long that a busy machine causes no retransmission. */
     static final ClientOptions CLIENT = ClientOptions.DEFAULT
             .withEnvelopesInFlight(IN_FLIGHT)
             .withEnvelopeOperations(1)
-            .withEnvelopeBytes(2 << 20)
             .withRetryInterval(Duration.ofSeconds(10))
             .withTimeout(Duration.ofMinutes(1));
 

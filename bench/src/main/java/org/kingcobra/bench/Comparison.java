@@ -171,17 +171,10 @@ public final class Comparison implements AutoCloseable {
 
     /** Many operations in flight, without sockets or files. */
     List<BenchRow> embedded() {
-        List<BenchRow> rows = new ArrayList<>(contest(
+        List<BenchRow> rows = contest(
                 "embedded, 256 operations in flight, each signed alone; the replicas share their checks",
                 PIPELINED_CLIENTS,
-                builds(build ->
-                        new Candidate(build, "single", GroupSpec.of(Kind.EMBEDDED, false), Traffic.PIPELINED))));
-        stopGroups();
-        rows.addAll(contest(
-                "embedded, 4,000 transfers in a signed envelope; the replicas share their checks",
-                PIPELINED_CLIENTS,
-                builds(build ->
-                        new Candidate(build, "transfers", GroupSpec.of(Kind.LEDGER, false), Traffic.TRANSFERS))));
+                builds(build -> new Candidate(build, "single", GroupSpec.of(Kind.EMBEDDED, false), Traffic.PIPELINED)));
         stopGroups();
         return rows;
     }
@@ -263,16 +256,16 @@ public final class Comparison implements AutoCloseable {
         for (Candidate each : chosen) {
             BenchJvm jvm = jvm(each.rival());
             boolean spansTerms = each.traffic() == Traffic.ROTATION;
-            String unit = each.traffic() == Traffic.TRANSFERS ? TransferSection.UNIT : "operations";
             benchRun.report("warming up " + each.name());
             WarmUp.run(
                     new MeasuredSystem(
                             each.name(),
                             title,
-                            unit,
+                            "operations",
                             jvm.load(each.group(), spansTerms ? Traffic.CLOSED : each.traffic(), clients)),
                     pace.windowNanos());
-            systems.add(new MeasuredSystem(each.name(), title, unit, jvm.load(each.group(), each.traffic(), clients)));
+            systems.add(new MeasuredSystem(
+                    each.name(), title, "operations", jvm.load(each.group(), each.traffic(), clients)));
         }
         List<BenchRow> rows = new ArrayList<>();
         for (BenchRow row : new InterleavedRuns(systems).run(pace, benchRun::report)) {

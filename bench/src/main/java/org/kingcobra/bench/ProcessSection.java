@@ -1,24 +1,19 @@
 package org.kingcobra.bench;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bench.compare.EchoService;
 import org.kingcobra.bench.kill.NumberedLoad;
 import org.kingcobra.bench.kill.ProcessGroup;
-import org.kingcobra.bench.ledger.CoinHolders;
-import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.CpuTime;
 import org.kingcobra.bench.measure.InterleavedRuns.MeasuredSystem;
 import org.kingcobra.bench.measure.Load;
-import org.kingcobra.bench.measure.PacedLoad;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bench.peer.TemporaryFolder;
@@ -45,11 +40,9 @@ public final class ProcessSection implements Supplier<List<Mount>> {
      */
     private static final int WARMUP_WINDOWS = 45;
 
-    private static final double SHARE_OF_PEAK = 0.6;
-
     @Override
     public List<Mount> get() {
-        return List.of(EchoService.mount(), CoinHolders.ledger(), NumberedLoad.mount());
+        return List.of(EchoService.mount(), NumberedLoad.mount());
     }
 
     /** Warms up, then measures operations a second for a third of the warm-up's time. */
@@ -65,8 +58,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
                 ReplicaGroup embedded = Replicas.embedded(
                         BenchRun.REPLICAS,
                         benchRun.options(options).withFolder(folder.path(), durability),
-                        EchoService.mount(),
-                        CoinHolders.ledger());
+                        EchoService.mount());
                 ProcessGroup processes = new ProcessGroup(server, ProcessSection.class, durability)) {
             benchRun.report("starting four processes");
             var unused = processes.startAll();
@@ -105,21 +97,13 @@ public final class ProcessSection implements Supplier<List<Mount>> {
         if (durability == Durability.ASYNC) {
             return List.of(latency);
         }
-        Pipeline.Shape coalesced = TransferSection.COALESCED;
         return List.of(
                 new MeasuredSystem(
                         prefix + "pipelined",
                         "pipelined, 1 operation a request, " + payloadBytes + " B, DURABLE",
                         "operations",
                         withoutCpu(new Pipeline(BenchRun.PIPELINED, EchoService.sending(clients, payloadBytes)))),
-                latency,
-                new MeasuredSystem(
-                        prefix + "transfers-4000",
-                        "transfers, 4000 in a signed envelope, DURABLE",
-                        TransferSection.UNIT,
-                        withoutCpu(Load.lazy(() -> new Pipeline(
-                                coalesced,
-                                new Wallets(connect, TransferSection.COINS).moving(coalesced.operations()))))));
+                latency);
     }
 
     /** The CPU time of this process would leave out the replicas. */
@@ -152,49 +136,5 @@ public final class ProcessSection implements Supplier<List<Mount>> {
                                     "%")
                             .atLeast(60)));
         }
-    }
-
-    /** A follower loses its folder and joins again, while random coins move at 60 % of the peak. */
-    static List<BenchRow> join(BenchRun benchRun, Class<?> server) {
-        try (ProcessGroup group = new ProcessGroup(server, ProcessSection.class, Durability.DURABLE)) {
-            benchRun.report("starting four processes, and minting");
-            var unused = group.startAll();
-            Pipeline.Shape shape = TransferSection.COALESCED;
-            Pipeline.Target transfers = new Wallets(
-                            identity -> group.client(identity, UNDER_FAULTS),
-                            benchRun.scale().coins())
-                    .moving(shape.operations());
-            Duration window = Duration.ofMillis(benchRun.scale().pace().windowMillis());
-            try (PacedLoad load = PacedLoad.start(
-                    shape, transfers, SHARE_OF_PEAK * peak(new Pipeline(shape, transfers), window.multipliedBy(3)))) {
-                Uninterruptibles.sleepUninterruptibly(window);
-                measureJoin(benchRun, group, load);
-            }
-            group.awaitEqual();
-        }
-        return List.of();
-    }
-
-    private static void measureJoin(BenchRun benchRun, ProcessGroup group, PacedLoad load) {
-        benchRun.report("an empty replica joins");
-        int joiner = (group.leader() + 1) % ProcessGroup.REPLICAS;
-        double before = load.lap().perSecond();
-        group.kill(joiner);
-        group.wipe(joiner);
-        group.start(joiner);
-        double seconds = group.awaitLevel();
-        PacedLoad.Lap during = load.lap();
-        benchRun.note(Figure.of(
-                        String.format(
-                                Locale.ROOT,
-                                "join with %,d coins",
-                                benchRun.scale().coins()),
-                        seconds,
-                        "s")
-                .atMost(60));
-        benchRun.note(Figure.of("transfers before the join", before, "a second"));
-        benchRun.note(Figure.of("transfers during the join", 100 * during.perSecond() / before, "%")
-                .atLeast(80));
-        benchRun.note(Figure.of("longest pause during the join", during.pauseMillis(), "ms"));
     }
 }

@@ -10,18 +10,16 @@ import org.kingcobra.bft.Durability;
 /** The parts of the table, in the order of measurement. */
 public enum Section {
     SUMMARY("(other|kingcobra)-tls-(1|4|16|64)|kingcobra-(crash|timely-rotation|slow-rotation)"),
-    TRANSFERS("ours-transfers-(1|4000)"),
-    DURABLE("ours-durable-(1|4000)"),
+    PAYMENTS("ours-payments"),
     FUSE("fuse-10{1,3}"),
     PEERS("(ratis|jraft|other|kingcobra)-(fsync|nosync)-(1|4|16|64)|bftsmart-nosync-(1|4|16|64)"),
     APPLICATION("(other|kingcobra)-app-(transfer|query|pay|distant)"),
-    EMBEDDED("(other|kingcobra)-(single|transfers)"),
+    EMBEDDED("(other|kingcobra)-single"),
     SLOW_LEADER("(other|kingcobra)-(timely|slow)-(1|64)"),
     SIZES("(other|kingcobra)-n(4|7|10|16)-(0|20)ms-(1|64)"),
 
-    TLS("(embedded|tls)-(pipelined|closed|transfers-4000)"),
-    ASYNC("(embedded|tls)-async-closed"),
-    JOIN("ours-join");
+    TLS("(embedded|tls)-(pipelined|closed)"),
+    ASYNC("(embedded|tls)-async-closed");
 
     private final String rows;
 
@@ -59,12 +57,9 @@ public enum Section {
             case EMBEDDED -> comparison.embedded();
             case SLOW_LEADER -> comparison.slowLeaders();
             case SIZES -> comparison.sizes();
-            case TRANSFERS -> TransferSection.inMemory(benchRun);
-            case DURABLE -> TransferSection.durable(benchRun);
-
+            case PAYMENTS -> PaymentSection.run(benchRun);
             case TLS -> ProcessSection.tls(benchRun, server, Durability.DURABLE);
             case ASYNC -> ProcessSection.tls(benchRun, server, Durability.ASYNC);
-            case JOIN -> ProcessSection.join(benchRun, server);
             case FUSE -> new FuseSection().run(benchRun);
         };
     }

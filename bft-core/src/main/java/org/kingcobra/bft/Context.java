@@ -12,6 +12,7 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** The operations that a service may use while it executes a command, beside changing its own state. */
@@ -132,6 +133,11 @@ public interface Context {
      */
     default Reply propose(ByteString request) {
         return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
+    }
+
+    /** The group's id. It throws where the service runs without a group. */
+    default Digest groupId() {
+        return configurations().orElseThrow().groupId();
     }
 
     /** The group's configurations, as far as they are ordered. Empty where the service runs without a group. */

@@ -112,7 +112,7 @@ public interface ReplicaGroup extends AutoCloseable {
      * @return the function's result
      */
     @API(status = API.Status.EXPERIMENTAL)
-    <S extends Service, R> R inspect(int replica, Class<S> type, Function<S, R> view);
+    <S, R> R inspect(int replica, Class<S> type, Function<S, R> view);
 
     /**
      * Captures the state of one replica as a set of pages. For data stored in separate files on disk, the snapshot

@@ -57,7 +57,7 @@ public interface ReplicaServer extends AutoCloseable {
      * @throws IllegalStateException if the replica started with an empty folder and is still waiting for its peers
      */
     @API(status = API.Status.EXPERIMENTAL)
-    <S extends Service, R> R inspect(Class<S> type, Function<S, R> view);
+    <S, R> R inspect(Class<S> type, Function<S, R> view);
 
     /**
      * Answers a query from this replica's local state, without a quorum or a client key. The query runs between two

@@ -55,11 +55,6 @@ public interface Service {
         return Long.MAX_VALUE;
     }
 
-    /** The label {@code request} in the metrics of {@link #apply} and {@link #read}. It must be a constant. */
-    default String untypedRequestName() {
-        return "(untyped)";
-    }
-
     /** The names of the group's settings that it was given and reads. A replica refuses a {@code SERVICE.NAME} that no service reads. */
     default Set<String> settingsRead() {
         return ImmutableSet.of();

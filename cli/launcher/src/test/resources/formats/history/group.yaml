@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 8f9b09e9eb9467c7236dfe418435303f540cbbdd624ca997f14ac30d8a5bed4a
+group: 47b8a5ee0ac2c11b151889752f4e0efbadff6eb42252feaf7fe47a7f5a8e4be0
 replicas:
-  0: localhost:11001
+  0: localhost:26501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: e677286d077118d86d579c5ff19b65977a43aae3ce2306d36880d104de203e9d
-  authority: 17b832c0a78ee11e2eb94ee34ccd2c6eb5a760a2a1e2e4fe74b2e233ce13a742
+  nonce: 3a341ebb2fecec731133d077127c13177a43aae3ce2306d36880d104de203e9d
+  authority: 168922afb31bbcfbeb8ebea9f3fabb80bff05561a8d3806567b45f25ba2c72c3
   keys:
-    0: a8c6fcab4b54f96f35e33d49a064675271051fe11cc1513250b401eae1198026
+    0: a1c9b9d11e133b9fd28954d20d20b5f59ca4eae95a52565a7168c112bccf6677
   parties: acme
   operators: acme
 rules:

@@ -66,7 +66,7 @@ public record CoinText(UUID uuid, long denomination) {
     }
 
     /** Encodes a coin as a {@code TypedCurrency} message (version 2), which has a typed field for each argument. */
-    public static ByteString toTypedCurrency(ClientId mint, CoinId coin, long denomination, int hop) {
+    public static ByteString toTypedCurrency(ClientId mint, CoinId coin, long denomination, long hop) {
         return TypedCurrency.newBuilder()
                 .setMint(mint.key())
                 .setSerial(coin.serial())

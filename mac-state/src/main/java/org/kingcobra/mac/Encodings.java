@@ -1,8 +1,8 @@
 package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.RefusedException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -20,20 +20,8 @@ final class Encodings {
         }
     }
 
-    /**
-     * Unwraps a value of a request, or refuses the request. The refusal omits the reason, because a library's text must
-     * not enter a reply.
-     */
-    static <T> T orRefuse(Decoded<T> decoded, String expected) {
-        return decoded.toOptional().orElseThrow(() -> new RefusedException(CoreStatus.MALFORMED_COMMAND, expected));
-    }
-
-    /**
-     * Unwraps a value on which f+1 replicas agree. It can be invalid only if client and group have different versions.
-     */
-    static <T> T trusted(Decoded<T> decoded) {
-        return decoded.match(value -> value, reason -> {
-            throw new IllegalStateException(reason + ": use the group's version of the library");
-        });
+    /** Signed terms state their times in microseconds since the epoch. */
+    static Instant instant(long micros) {
+        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
     }
 }

@@ -4,8 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Utf8;
 import com.google.common.collect.Comparators;
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,7 +20,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.mac.wire.SignedTransaction;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * An atomic multi-signature transaction, such as an exchange of coins for goods, with the signatures collected so far.
@@ -36,15 +36,16 @@ public final class JointTransaction {
     public static final int SIGNERS_MAX = 16;
 
     /** The most coins in all parts together. */
-    public static final int COINS_MAX = 1_024;
+    public static final int COINS_MAX = Ledger.COINS_MAX;
 
     /** The most receipts that all parts together issue or hand over. */
     public static final int RECEIPTS_MAX = 64;
 
     public static final int REFERENCE_BYTES_MAX = 128;
 
-    /** An upper bound on the encoded size of a transaction. */
-    static final int BYTES_MAX = 96 << 10;
+    private record Terms(Digest ledger, List<Part> parts) {}
+
+    private record Signed(Terms terms, List<ByteString> signatures) {}
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra joint transaction 1");
 
@@ -53,15 +54,10 @@ public final class JointTransaction {
         /**
          * Checks the values.
          *
-         * @throws IllegalArgumentException unless the denomination is from 1 to
-         *     {@link LedgerConfiguration#DENOMINATION_MAX}
+         * @throws IllegalArgumentException if the denomination is below 1
          */
         public CoinPayment {
-            checkArgument(
-                    denomination >= 1 && denomination <= LedgerConfiguration.DENOMINATION_MAX,
-                    "expected a denomination of 1 to %s, got %s",
-                    LedgerConfiguration.DENOMINATION_MAX,
-                    denomination);
+            checkArgument(denomination >= 1, "expected a denomination of at least 1, got %s", denomination);
         }
     }
 
@@ -112,7 +108,7 @@ public final class JointTransaction {
                 if (delivery.receipt.isEmpty()) {
                     Goods goods = delivery.goods;
                     checkArgument(goods.issuer().equals(signer), "expected %s as the issuer of %s", signer, goods);
-                    // The receipt prevents a replay, so it must last as long as the signatures.
+                    // Otherwise the buyer could pay for a receipt that has expired.
                     checkArgument(
                             goods.expiryMicros() >= deadlineMicros,
                             "expected an expiry no earlier than the deadline %s, got %s",
@@ -131,7 +127,7 @@ public final class JointTransaction {
         PENDING,
         /** Not executed, and it never will be: its deadline has passed, or a coin or receipt has moved on. */
         ABORTED,
-        /** The ledger has forgotten whether it was executed. The trails show where its coins went. */
+        /** Its deadline passed over 30 days ago, and the ledger has forgotten it. Statements show its payments. */
         NOT_KNOWN
     }
 
@@ -141,7 +137,6 @@ public final class JointTransaction {
     private final Digest ledger;
     private final List<Part> parts;
     private final List<ByteString> signatures;
-    private final ByteString terms;
     private final Digest id;
 
     /** @param signatures one for each part, empty where it is missing */
@@ -171,7 +166,7 @@ public final class JointTransaction {
         checkArgument(
                 new TreeSet<>(coins).size() == coins.size() && new TreeSet<>(receipts).size() == receipts.size(),
                 "expected each coin and each receipt once");
-        terms = TransactionMessages.terms(ledger, parts);
+        ByteString terms = RecordCodec.of(Terms.class).encode(new Terms(ledger, parts));
         id = Digest.hasher().addSized(DOMAIN).add(terms).digest();
     }
 
@@ -286,7 +281,7 @@ public final class JointTransaction {
                 .flatMap(part -> part.payments.stream())
                 .filter(payment -> payment.spend.receiver().equals(party))
                 .mapToLong(CoinPayment::denomination)
-                .sum();
+                .reduce(0, LongMath::saturatedAdd);
     }
 
     /** The goods whose receipts a party receives from the others. */
@@ -302,13 +297,9 @@ public final class JointTransaction {
         return parts.stream().filter(part -> !part.signer.equals(party));
     }
 
-    /** The {@code SignedTransaction} message of {@code transaction.proto}. */
+    /** The bytes that signers pass to each other. */
     public ByteString encode() {
-        return SignedTransaction.newBuilder()
-                .setTerms(terms)
-                .addAllSignatures(signatures)
-                .build()
-                .toByteString();
+        return RecordCodec.of(Signed.class).encode(new Signed(new Terms(ledger, parts), signatures));
     }
 
     /**
@@ -317,8 +308,12 @@ public final class JointTransaction {
      */
     public static Decoded<JointTransaction> decode(ByteString bytes) {
         try {
-            return Decoded.valid(TransactionMessages.transaction(bytes));
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return Encodings.decode(Signed.class, bytes)
+                    .match(
+                            signed -> Decoded.valid(
+                                    new JointTransaction(signed.terms.ledger, signed.terms.parts, signed.signatures)),
+                            Decoded::invalid);
+        } catch (IllegalArgumentException e) {
             return Decoded.invalid("expected a joint transaction: " + e.getMessage());
         }
     }

@@ -23,6 +23,9 @@ public final class Ledger {
     /** The name of the ledger's mount. */
     public static final String NAME = "mac";
 
+    /** The most free coins of one key, and the most coins that one command names. The ledger merges further ones. */
+    public static final int COINS_MAX = 32;
+
     private Ledger() {}
 
     /**

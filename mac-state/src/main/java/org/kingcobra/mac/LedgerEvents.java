@@ -1,6 +1,5 @@
 package org.kingcobra.mac;
 
-import com.google.protobuf.ByteString;
 import org.kingcobra.bft.model.ClientId;
 
 /** The events of the ledger. Clients see only {@link Received}, and services see all. See also {@link JointTransaction.Committed}. */
@@ -15,13 +14,8 @@ public final class LedgerEvents {
         }
     }
 
-    /**
-     * A payer signed a payment slip for a coin and gave the coin to somebody else.
-     *
-     * @param receiver the client to which the slip promised the coin, and which redeemed the slip in time
-     * @param evidence decodes and verifies as a {@link DoubleSpend}
-     */
-    public record DoubleSpendAttempted(ClientId spender, ClientId receiver, CoinId coin, ByteString evidence) {}
+    /** A payer signed a payment slip for a coin and spent the coin otherwise. The receiver redeemed it in time. */
+    public record DoubleSpendAttempted(DoubleSpend evidence) {}
 
     /** Coins in escrow went to the payee, by the payer's own command. */
     public record EscrowReleased(EscrowId id, ClientId payer, ClientId payee, long value) {}

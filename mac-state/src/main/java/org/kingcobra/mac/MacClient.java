@@ -1,41 +1,31 @@
 package org.kingcobra.mac;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Command;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
-import org.kingcobra.mac.LedgerCommands.ProveTrail;
+import org.kingcobra.mac.LedgerCommands.OutcomeOf;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
-import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.CoinCondition;
 import org.kingcobra.mac.LedgerQueries.CoinState;
-import org.kingcobra.mac.LedgerQueries.HeldCoin;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
-import org.kingcobra.mac.LedgerQueries.NextSerial;
-import org.kingcobra.mac.LedgerQueries.OutcomeOf;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
-import org.kingcobra.mac.LedgerQueries.TrailOf;
-import org.kingcobra.mac.wire.TransferReply;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
 
 /**
  * A client for making payments and querying the ledger under one identity.
@@ -43,18 +33,15 @@ import org.kingcobra.mac.wire.TransferReply;
  * <p>Futures complete as described for {@link Client}. A refusal completes the future normally, with an {@link Answer}
  * that carries the reason. Queries are linearizable reads. This class is thread-safe.
  *
- * <p>All payments with specific coins through one {@link Client} share a {@link Wallet}. A program that spends coins
- * only through this class cannot be found guilty of a double spend, even with two devices or after a crash. If a method
- * throws, its command was not sent and never will be. Call {@link #coins} to obtain new handles for the coins involved.
+ * <p>A program that spends coins only through this class cannot be found guilty of a double spend, even with two
+ * devices or after a crash. After a refusal or an exception, call {@link #coins} to obtain new handles.
  */
 public final class MacClient {
     private final Client client;
-    private final Wallet wallet;
 
-    /** Uses the client's {@link Wallet}. To make payments survive a crash, call {@link Wallet#open} first. */
+    /** Acts under the client's identity. */
     public MacClient(Client client) {
         this.client = client;
-        this.wallet = Wallet.of(client);
     }
 
     /** The client of the same identity, which sends all other commands and queries as records. */
@@ -68,12 +55,12 @@ public final class MacClient {
 
     /**
      * Issues coins on a ledger that demands proof of work. The search runs on the thread that completes the client's futures.
-     * If other coins are issued meanwhile, the answer is {@link LedgerStatus#SERIAL_ALREADY_MINTED}: call it again.
+     * If other coins are minted meanwhile, the answer is {@link LedgerStatus#WORK_NOT_PROVED}: call it again.
      */
     public CompletableFuture<Answer<CoinId>> mint(long denomination, int count, ClientId receiver, ProofOfWork work) {
         return then(
-                client.submit(new NextSerial()),
-                next -> client.submit(work.mintCommand(groupId(), next, denomination, count, receiver))
+                client.submit(new TotalSupply()),
+                supply -> client.submit(work.mintCommand(groupId(), supply.minted(), denomination, count, receiver))
                         .thenApply(answer -> answer.map(Minted::first)));
     }
 
@@ -86,29 +73,13 @@ public final class MacClient {
         return client.groupId();
     }
 
-    /** Returns handles for all free coins of this client, except those in payments that have no answer yet. */
+    /** Returns new handles for all free coins of this client, ascending by value. */
     public CompletableFuture<Answer<List<MacCoin>>> coins() {
-        return coinsWorth(Long.MAX_VALUE);
-    }
-
-    /** As {@link #coins()}, but stops after the page at which they are worth at least this amount. */
-    public CompletableFuture<Answer<List<MacCoin>>> coinsWorth(long amount) {
-        return coinsFrom(1, amount, new ArrayList<>());
-    }
-
-    private CompletableFuture<Answer<List<MacCoin>>> coinsFrom(long serial, long amount, List<MacCoin> found) {
-        return then(client.submit(new HoldingsOf(id(), serial)), page -> {
-            long lacking = amount;
-            for (HeldCoin coin : page.coins()) {
-                if (!wallet.isInUse(coin.id())) {
-                    found.add(new MacCoin(this, coin.id(), coin.denomination(), coin.hop()));
-                    lacking -= coin.denomination();
-                }
-            }
-            return page.nextSerial() == 0 || lacking <= 0
-                    ? done(List.copyOf(found))
-                    : coinsFrom(page.nextSerial(), lacking, found);
-        });
+        return then(
+                client.submit(new HoldingsOf(id())),
+                coins -> done(coins.stream()
+                        .map(coin -> new MacCoin(this, coin.id(), coin.value(), coin.hop()))
+                        .toList()));
     }
 
     /**
@@ -143,9 +114,7 @@ public final class MacClient {
 
     /** The outcome of a transaction, signed or not. It is refused if the terms name another ledger. */
     public CompletableFuture<Answer<JointTransaction.Outcome>> outcome(JointTransaction transaction) {
-        return transaction.isFor(groupId())
-                ? client.submit(new OutcomeOf(transaction))
-                : refused(LedgerStatus.FOR_ANOTHER_LEDGER);
+        return client.submit(new OutcomeOf(transaction));
     }
 
     /** The goods receipts that this client holds, ascending by id. */
@@ -161,123 +130,22 @@ public final class MacClient {
     }
 
     /**
-     * The result of a payment that was sent again.
+     * Reserves an amount for a payment slip, which its receiver can redeem without the payer.
      *
-     * @param statuses one for each coin, in the order of the spends
+     * @param deadlineMicros agreed time at which the money returns unless the slip was redeemed
      */
-    public record Settled(List<Spend> spends, List<LedgerStatus> statuses) {
-        public Settled {
-            spends = List.copyOf(spends);
-            statuses = List.copyOf(statuses);
-        }
-
-        /** The outcome for all coins together. It is safe to pay again only after {@link Outcome#NOT_PAID}. */
-        public Outcome outcome() {
-            List<Outcome> outcomes =
-                    statuses.stream().map(Outcome::of).distinct().toList();
-            return outcomes.size() == 1 ? outcomes.get(0) : Outcome.NOT_KNOWN;
-        }
-    }
-
-    /** Whether a payment was made, now or before. */
-    public enum Outcome {
-        /** Every coin went to its receiver. */
-        PAID,
-        /** No coin went to its receiver. */
-        NOT_PAID,
-        /**
-         * The outcome is unknown, or only some coins moved: see {@link Settled#statuses}. {@link TrailOf} shows where a
-         * coin went after the signed hop.
-         */
-        NOT_KNOWN;
-
-        private static Outcome of(LedgerStatus status) {
-            return switch (status) {
-                case DONE, ALREADY_TRANSFERRED -> PAID;
-                // The last two statuses are returned before the ledger checks the coins.
-                case HOP_TOO_LONG_AGO, LEDGER_FULL, REFUSED_ELSEWHERE -> NOT_KNOWN;
-                default -> NOT_PAID;
-            };
-        }
-    }
-
-    /**
-     * Sends all unanswered payments again, unchanged. Call it when a program restarts. No coin can reach its receiver
-     * twice.
-     *
-     * <p>The result includes payments that were answered just before a crash, because the program may have missed those
-     * answers. A payment is identified by its coins and hops, which no two payments share.
-     */
-    public CompletableFuture<Answer<List<Settled>>> settle() {
-        return wallet.settle(client, Ledger.TAG, (payment, reply) -> {
-                    List<Spend> spends = LedgerCommands.spends(payment);
-                    return new Settled(spends, statuses(reply, spends.size()));
-                })
-                .thenApply(Answer::done);
-    }
-
-    CompletableFuture<Reply> transfer(List<Spend> spends, ByteString payment) {
-        return wallet.send(client, Ledger.TAG, spends.stream().map(Spend::coin).toList(), payment);
-    }
-
-    /**
-     * Sends a command that uses coins, without recording it in the wallet. If its answer is lost, the ledger still
-     * shows where the coins are.
-     */
-    private <R> CompletableFuture<Answer<R>> submit(List<Spend> spends, Command<R> command) {
-        List<CoinId> coins = spends.stream().map(Spend::coin).toList();
-        wallet.take(coins, command);
-        boolean isSent = false;
-        try {
-            CompletableFuture<Answer<R>> reply = client.submit(command);
-            isSent = true;
-            // A cancelled stage skips its action, so the caller gets a further one.
-            return reply.whenComplete((done, failure) -> wallet.release(coins, command))
-                    .thenApply(done -> done);
-        } finally {
-            if (!isSent) {
-                wallet.release(coins, command);
-            }
-        }
-    }
-
-    CompletableFuture<Answer<Done>> retire(MacCoin coin) {
-        List<Spend> spends = List.of(coin.take(id()));
-        return submit(spends, Retire.of(spends));
-    }
-
-    /**
-     * Puts coins into escrow until they are released, refunded or due. It uses up their handles.
-     *
-     * @param deadlineMicros agreed time at which the coins return
-     * @throws IllegalArgumentException if the payee is this client
-     * @throws IllegalStateException if a handle is used up, or another payment uses a coin
-     */
-    public CompletableFuture<Answer<EscrowId>> hold(List<MacCoin> coins, ClientId payee, long deadlineMicros) {
-        checkArgument(!payee.equals(id()), "the payee is the payer: call reserve to hold coins for a slip");
-        List<Spend> spends = coins.stream().map(coin -> coin.take(payee)).toList();
-        return submit(spends, new OpenEscrow(spends, deadlineMicros));
-    }
-
-    /**
-     * Reserves coins for a payment slip, which its receiver can redeem without the payer. It uses up their handles.
-     *
-     * @param deadlineMicros agreed time at which the coins return unless the slip was redeemed; at most two days ahead
-     * @throws IllegalStateException if a handle is used up, or another payment uses a coin
-     */
-    public CompletableFuture<Answer<BlankSlip>> reserve(List<MacCoin> coins, long deadlineMicros) {
-        List<Spend> spends = coins.stream().map(coin -> coin.take(id())).toList();
-        return submit(spends, new OpenEscrow(spends, deadlineMicros))
-                .thenApply(answer ->
-                        answer.map(escrow -> new BlankSlip(groupId(), escrow.operation(), spends, deadlineMicros)));
+    public CompletableFuture<Answer<BlankSlip>> reserve(long amount, long deadlineMicros) {
+        return then(
+                client.submit(new OpenEscrow(id(), amount, deadlineMicros)),
+                opened -> done(new BlankSlip(this, opened.coin(), deadlineMicros)));
     }
 
     /**
      * Redeems a payment slip whose receiver is this client. Check {@link Redeemed#isPaid}: a double spend is answered
-     * with evidence, not refused. Finding an old double spend may take one more read for each 128 hops since.
+     * with evidence, not refused.
      */
     public CompletableFuture<Answer<Redeemed>> redeem(PaymentSlip slip) {
-        return new SlipRedemption(client, slip).run();
+        return client.submit(new Redeem(slip));
     }
 
     /** The value that a participant can spend. */
@@ -286,15 +154,17 @@ public final class MacClient {
                 .thenApply(answer -> answer.map(balances -> balances.get(0).value()));
     }
 
-    /** As {@link TrailOf}, for a verifier that trusts only the root of the ledger's state. */
-    public CompletableFuture<Answer<TrailProof>> trailProof(CoinId coin, long fromHop) {
-        return client.submit(new ProveTrail(coin, fromHop))
-                .thenApply(answer -> answer.map(bytes -> Encodings.trusted(TrailProof.decode(bytes))));
-    }
-
-    /** Streams all hops that the ledger has now, by reads. Unlike the other methods, it blocks. */
-    public HopReader hops() {
-        return new HopReader(query -> client.read(NamedRequest.TAG, query));
+    /**
+     * All hops that the ledger still keeps, oldest first and without their references. The stream blocks while it
+     * queries each page.
+     */
+    public Stream<Hop> hops() {
+        return Stream.iterate(
+                        client.call(new HopsAfter(0)),
+                        page -> !page.isEmpty(),
+                        page -> client.call(new HopsAfter(
+                                page.get(page.size() - 1).payment().number())))
+                .flatMap(List::stream);
     }
 
     /** Takes the next step unless the first one was refused. */
@@ -312,28 +182,5 @@ public final class MacClient {
 
     private static <T> CompletableFuture<Answer<T>> refused(LedgerStatus status) {
         return CompletableFuture.completedFuture(Answer.refused(status, ""));
-    }
-
-    static long againMicros(Reply reply) {
-        boolean hasRetryTime = reply.isDone() || LedgerStatus.of(reply) == LedgerStatus.COIN_MOVED_TOO_OFTEN;
-        return hasRetryTime ? parse(reply).getAgainMicros() : 0;
-    }
-
-    static List<LedgerStatus> statuses(Reply reply, int count) {
-        LedgerStatus whole = LedgerStatus.of(reply);
-        List<Integer> codes = whole.isDone() ? parse(reply).getStatusesList() : List.of();
-        return codes.isEmpty()
-                ? Collections.nCopies(count, whole)
-                : codes.stream().map(LedgerStatus::of).toList();
-    }
-
-    private static TransferReply parse(Reply reply) {
-        try {
-            return TransferReply.parseFrom(reply.result());
-        } catch (InvalidProtocolBufferException e) {
-            // f+1 replicas agreed on these bytes, so client and group have different versions.
-            throw new IllegalStateException(
-                    "the ledger's reply cannot be decoded: use the group's version of the library", e);
-        }
     }
 }

@@ -1,26 +1,29 @@
 package org.kingcobra.mac;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.MacTransaction.Moves;
+import org.kingcobra.mac.LedgerCommands.Retire;
 
 /**
  * A single-use handle for a coin that this client holds.
  *
  * <p>Spending the coin consumes the handle, and a second attempt throws an {@link IllegalStateException}. The handle
  * only protects an honest program from accidentally spending a coin twice. Ownership itself is enforced by the ledger.
+ *
+ * <p>A payment by amount may split the coin, and an incoming payment may merge it if it is among the holder's
+ * smallest. A transfer is then refused as {@link LedgerStatus#HOP_GONE_BY}, and {@link MacClient#coins} has its value.
  */
 public final class MacCoin {
     private final MacClient owner;
     private final CoinId id;
     private final long denomination;
-    private final int hop;
+    private final long hop;
     private final AtomicBoolean moved = new AtomicBoolean();
 
-    MacCoin(MacClient owner, CoinId id, long denomination, int hop) {
+    MacCoin(MacClient owner, CoinId id, long denomination, long hop) {
         this.owner = owner;
         this.id = id;
         this.denomination = denomination;
@@ -37,23 +40,26 @@ public final class MacCoin {
     }
 
     /** How often the coin has moved so far. */
-    public int hop() {
+    public long hop() {
         return hop;
     }
 
     /** Transfers the coin, and uses up the handle. */
-    public CompletableFuture<Moves> move(ClientId receiver) {
-        return owner.transaction().pay(this, receiver).submit();
+    public CompletableFuture<Answer<Payment>> move(ClientId receiver) {
+        return owner.transaction()
+                .pay(this, receiver)
+                .submit()
+                .thenApply(answer -> answer.map(payments -> payments.get(0)));
     }
 
     /** Transfers the coin to its own holder. That invalidates everything that was signed at its previous hop. */
-    public CompletableFuture<Moves> renew() {
+    public CompletableFuture<Answer<Payment>> renew() {
         return move(owner.id());
     }
 
     /** Retires the coin permanently, and uses up the handle. */
-    public CompletableFuture<Answer<Done>> retire() {
-        return owner.retire(this);
+    public CompletableFuture<Answer<Payment>> retire() {
+        return owner.client().submit(new Retire(List.of(take(owner.id()).coin())));
     }
 
     /** Uses up the handle, and returns the spend. */
@@ -64,13 +70,9 @@ public final class MacCoin {
         return new Spend(id, hop, receiver);
     }
 
-    /** A new handle for the same coin, after the ledger has reported that it did not move. */
+    /** A new handle for the same coin, whose spend was never signed. */
     MacCoin freshHandle() {
         return new MacCoin(owner, id, denomination, hop);
-    }
-
-    MacCoin renewed() {
-        return new MacCoin(owner, id, denomination, hop + 1);
     }
 
     @Override

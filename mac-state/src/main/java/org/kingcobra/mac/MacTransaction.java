@@ -3,18 +3,18 @@ package org.kingcobra.mac;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
+import org.kingcobra.mac.LedgerCommands.Transfer;
 
 /**
  * Builds one participant's side of an atomic transaction: what the participant gives, and what it expects in return.
@@ -147,28 +147,24 @@ public final class MacTransaction {
         return signed;
     }
 
+    /** Sends the {@link #transfer}, and answers with one payment for each receiver. */
+    public CompletableFuture<Answer<List<Payment>>> submit() {
+        return owner.client().submit(transfer());
+    }
+
     /**
-     * Sends the payment, which moves all coins or none.
+     * Ends a plain payment, and returns the command that moves all its coins or none. To survive a crash, store the
+     * command and send it under a request id.
      *
-     * @throws IllegalStateException if another payment uses one of the coins; the transaction stays open
+     * @throws IllegalStateException if the transaction has ended, has no coins, or involves goods or demands
      */
-    public CompletableFuture<Moves> submit() {
-        return submit(LedgerCommands.transfer(spends));
-    }
-
-    /** As {@link #submit()}, but each coin moves independently. This is the fastest way to make many payments. */
-    public CompletableFuture<Moves> submitEach() {
-        return submit(LedgerCommands.transferBatch(spends));
-    }
-
-    private CompletableFuture<Moves> submit(ByteString payment) {
+    public Transfer transfer() {
         checkState(!ended && !spends.isEmpty(), "expected an open transaction with coins to pay");
         checkState(
                 proposed.isEmpty() && deliveries.isEmpty() && expectedGoods.isEmpty() && expectedValue == 0,
                 "expected a plain payment; with goods or demands, call propose, sign and commit");
-        CompletableFuture<Reply> reply = owner.transfer(spends, payment);
         end();
-        return reply.thenApply(this::movesOf);
+        return new Transfer(List.copyOf(spends));
     }
 
     /**
@@ -184,39 +180,5 @@ public final class MacTransaction {
     private void end() {
         checkState(!ended, "expected an open transaction");
         ended = true;
-    }
-
-    private Moves movesOf(Reply reply) {
-        List<LedgerStatus> statuses = MacClient.statuses(reply, spends.size());
-        List<MacCoin> inHand = new ArrayList<>();
-        for (int i = 0; i < statuses.size(); i++) {
-            MacCoin coin = coins.get(i);
-            boolean toMyself = spends.get(i).receiver().equals(owner.id());
-            if (statuses.get(i).isDone() && toMyself) {
-                inHand.add(coin.renewed());
-            } else if (!statuses.get(i).isDone() && !statuses.get(i).isFinal()) {
-                inHand.add(coin.freshHandle());
-            }
-        }
-        return new Moves(statuses, inHand, MacClient.againMicros(reply));
-    }
-
-    /**
-     * The result of a payment. It has a status for each coin, because some coins may move while others do not.
-     *
-     * @param statuses one for each coin, in the order in which they were added
-     * @param inHand new handles for the coins that the payer still holds
-     * @param againMicros agreed time from which coins that moved too often may move again; 0 if none did
-     */
-    public record Moves(List<LedgerStatus> statuses, List<MacCoin> inHand, long againMicros) {
-        public Moves {
-            statuses = List.copyOf(statuses);
-            inHand = List.copyOf(inHand);
-        }
-
-        /** Whether every coin has moved. */
-        public boolean allDone() {
-            return statuses.stream().allMatch(LedgerStatus::isDone);
-        }
     }
 }

@@ -1,98 +1,76 @@
 package org.kingcobra.mac;
 
-import static org.kingcobra.mac.LedgerState.stamp;
-
 import com.google.common.collect.ImmutableSet;
-import com.google.common.math.LongMath;
+import com.google.common.collect.Lists;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.state.Codec;
-import org.kingcobra.mac.internal.ledger.TableQuota;
+import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerCommands.Transfer;
+import org.kingcobra.mac.Payment.Kind;
 
-/** Handles the payments and holds of {@link Money}. */
+/** Decides whose money a request may move, and makes the payments that involve no escrow. */
 final class PaymentCommands {
     /** The market passes orders on, and the court takes fees, while their payers send nothing. */
     private static final ImmutableSet<Integer> GRANTED_AT_FIRST = ImmutableSet.of(4, 5);
 
+    private final CoinBook coins;
+    private final HopLog hops;
+    private final ClientId mint;
     private final ServiceMap<Integer, Boolean> grants;
-    private final LedgerState state;
-    private final EscrowCommands escrowCommands;
-    private final CoinIndex index;
-    private final ChangeMaker change;
-    private final CoinReaper reaper;
 
-    PaymentCommands(
-            LedgerState state,
-            EscrowCommands escrowCommands,
-            CoinIndex index,
-            ChangeMaker change,
-            CoinReaper reaper,
-            Definition service) {
-        this.grants = service.map("grants", Integer.class, Boolean.class);
-        this.state = state;
-        this.escrowCommands = escrowCommands;
-        this.index = index;
-        this.change = change;
-        this.reaper = reaper;
+    PaymentCommands(Definition service, CoinBook coins, HopLog hops, ClientId mint) {
+        this.coins = coins;
+        this.hops = hops;
+        this.mint = mint;
+        grants = service.map("grants", Integer.class, Boolean.class);
     }
 
-    Payment pay(Money.Pay pay, Invocation call) {
-        return pay(call.client(), pay, call);
+    void grant(Money.Grant grant, Invocation call) {
+        call.withoutQuota(() -> grants.update(grant.serviceTag(), false, old -> grant.isGranted()));
     }
 
-    private Payment pay(ClientId from, Money.Pay pay, Invocation call) {
-        String reference = pay.reference().orElse("");
-        if (pay.amount() == 0 && call.caller().isPresent()) {
-            return new Payment(0, call.now(), from, pay.to(), 0, Optional.of(reference), 0, 0, /* minted= */ false);
-        }
-        LedgerState.requireInUse(pay.to(), call);
-        int payer = state.participants.number(from);
-        return escrowCommands.pay(payer, pay.to(), choose(payer, pay.to(), pay.amount(), call), reference, call);
-    }
-
-    long pay(Money.PayCoins pay, Invocation call) {
-        LedgerState.requireInUse(pay.payee(), call);
-        return escrowCommands
-                .pay(payer(call), pay.payee(), EscrowCommands.serials(pay.coins()), "", call)
-                .amount();
-    }
-
-    Payment payFor(Money.PayFor order, Invocation call) {
-        requireRightTo(order.payer(), call);
-        return pay(order.payer(), order.pay(), call);
-    }
-
-    Money.Held holdFor(Money.HoldFor order, Invocation call) {
-        requireRightTo(order.payer(), call);
-        int payer = state.participants.number(order.payer());
-        return hold(
-                payer,
-                order.hold(),
-                choose(payer, order.hold().payee(), order.hold().amount(), call),
-                call);
-    }
-
-    private void requireRightTo(ClientId payer, Invocation call) {
+    /** Returns the payer, or refuses unless the calling service may take its money. */
+    ClientId granted(ClientId payer, Invocation call) {
         int tag = call.caller().orElseThrow();
         call.require(
                 payer.equals(call.client()) || grants.getOrDefault(tag, GRANTED_AT_FIRST.contains(tag)),
                 LedgerStatus.NOT_GRANTED,
                 LedgerReason.GRANT_MISSING.with(tag));
+        return payer;
     }
 
-    void grant(Money.Grant grant) {
-        grants.put(grant.serviceTag(), grant.isGranted());
+    Payment pay(ClientId payer, Money.Pay pay, Invocation call) {
+        if (pay.amount() > 0) {
+            coins.admitPayee(pay.to(), call);
+        }
+        return payAmount(
+                new CoinBook.Order(
+                        kindOf(call), payer, pay.to(), pay.reference().orElse("")),
+                pay.amount(),
+                call);
+    }
+
+    Payment payOut(Money.Payout payout, Invocation call) {
+        if (payout.amount() > 0) {
+            coins.open(payout.payee(), call);
+        }
+        return payAmount(
+                new CoinBook.Order(Kind.PAID, ownAccount(call), payout.payee(), payout.reference()),
+                payout.amount(),
+                call);
+    }
+
+    Payment burn(Money.Burn burn, Invocation call) {
+        return payAmount(new CoinBook.Order(Kind.RETIRED, ownAccount(call), mint, ""), burn.amount(), call);
     }
 
     long collect(Money.Collect collect, Invocation call) {
         ClientId key = collect.formerKey();
-        call.require(call.context().isRevoked(key), LedgerStatus.NOT_COLLECTABLE, LedgerReason.KEY_NOT_REVOKED.with());
+        call.require(call.isRevoked(key), LedgerStatus.NOT_COLLECTABLE, LedgerReason.KEY_NOT_REVOKED.with());
         String party = call.context()
                 .ownerOf(key)
                 .orElseThrow(() ->
@@ -101,84 +79,52 @@ final class PaymentCommands {
                 call.parties().getOrDefault(party, ClientId.AUTHORITY).equals(call.client()),
                 LedgerStatus.NOT_COLLECTABLE,
                 LedgerReason.NOT_THE_PARTY_KEY.with(party));
-        int holder = state.participants.number(key);
-        long balance = holder == 0 ? 0 : state.participants.balance(holder);
-        return balance == 0
+        long free = coins.account(key).free();
+        return free == 0
                 ? 0
-                : escrowCommands
-                        .pay(
-                                holder,
-                                call.client(),
-                                index.instalment(holder, balance, payer(call) == 0, stamp(call)),
-                                "collected",
-                                call)
+                : payAmount(new CoinBook.Order(Kind.PAID, key, call.client(), "collected"), free, call)
                         .amount();
     }
 
-    long payOut(Money.Payout payout, Invocation call) {
-        int account = account(call);
-        boolean toNewcomer = state.participants.number(payout.payee()) == 0;
-        List<Long> coins = index.instalment(account, payout.amount(), toNewcomer, stamp(call));
-        return escrowCommands
-                .pay(account, payout.payee(), coins, payout.reference(), call)
+    private Payment payAmount(CoinBook.Order order, long amount, Invocation call) {
+        return amount == 0 && call.caller().isPresent()
+                ? order.payment(0, hops.now(call), 0)
+                : coins.post(
+                                call,
+                                posting -> posting.pay(
+                                        order,
+                                        amount,
+                                        posting.account(order.from()).covering(amount)))
+                        .payment();
+    }
+
+    List<Payment> transfer(Transfer transfer, Invocation call) {
+        CoinBook.requireFewAndDistinct(Lists.transform(transfer.spends(), Spend::coin));
+        transfer.spends().forEach(spend -> coins.admitPayee(spend.receiver(), call));
+        return coins.post(call, posting -> posting.transfer(kindOf(call), call.client(), transfer.spends()));
+    }
+
+    long payCoins(Money.PayCoins pay, Invocation call) {
+        coins.admitPayee(pay.payee(), call);
+        return payNamed(new CoinBook.Order(Kind.PAID, call.client(), pay.payee(), ""), pay.coins(), call)
                 .amount();
     }
 
-    Payment releasePart(Money.ReleasePart part, Invocation call) {
-        call.require(part.amount() > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
-        index.compact(stamp(call));
-        return escrowCommands.releasePart(part, coins -> change.select(coins, part.amount(), stamp(call)), call);
+    Payment retire(Retire retire, Invocation call) {
+        return payNamed(new CoinBook.Order(Kind.RETIRED, call.client(), mint, ""), retire.coins(), call);
     }
 
-    int merge(Invocation call) {
-        return index.merge(payer(call), stamp(call));
+    private Payment payNamed(CoinBook.Order order, List<CoinId> ids, Invocation call) {
+        List<Coin> taken = coins.spendable(order.from(), ids);
+        return coins.post(call, posting -> posting.pay(order, Coin.valueOf(taken), taken))
+                .payment();
     }
 
-    long burn(Money.Burn burn, Invocation call) {
-        int account = account(call);
-        List<Long> coins = index.instalment(account, burn.amount(), /* toNewcomer= */ false, stamp(call));
-        return reaper.burn(account, coins);
+    private static Kind kindOf(Invocation call) {
+        return call.caller().isEmpty() ? Kind.SENT : Kind.PAID;
     }
 
-    Money.Held hold(Money.Hold hold, Invocation call) {
-        return holdFor(new Money.HoldFor(call.client(), hold), call);
-    }
-
-    Money.Held hold(Money.HoldCoins hold, Invocation call) {
-        return hold(
-                payer(call),
-                new Money.Hold(hold.payee(), 0, hold.timeout()),
-                EscrowCommands.serials(hold.coins()),
-                call);
-    }
-
-    private Money.Held hold(int payer, Money.Hold terms, List<Long> coins, Invocation call) {
-        long deadlineMicros = LongMath.saturatedAdd(call.nowMicros(), TimeUnit.MICROSECONDS.convert(terms.timeout()));
-        call.require(deadlineMicros > call.nowMicros(), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
-        EscrowId id = new EscrowId(
-                call.caller().orElseThrow(), terms.name().orElseGet(() -> Codec.LONG.encode(call.nextId())));
-        Escrow escrow = new Escrow(
-                payer,
-                terms.payee(),
-                coins,
-                deadlineMicros,
-                List.of(),
-                /* isManaged= */ true,
-                terms.reference(),
-                TableQuota.NO_PARTY);
-        escrowCommands.require(escrowCommands.hold(id, escrow, stamp(call)), escrow);
-        return new Money.Held(id, state.value(coins), coins.size());
-    }
-
-    private List<Long> choose(int payer, ClientId payee, long amount, Invocation call) {
-        return index.exactly(payer, amount, state.participants.number(payee) == 0, stamp(call));
-    }
-
-    private int account(Invocation call) {
-        return state.participants.number(Money.account(call.caller().orElseThrow()));
-    }
-
-    private int payer(Invocation call) {
-        return state.participants.number(call.client());
+    private static ClientId ownAccount(Invocation call) {
+        return Money.account(call.caller().orElseThrow());
     }
 }

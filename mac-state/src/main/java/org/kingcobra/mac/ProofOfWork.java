@@ -8,14 +8,13 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.mac.LedgerCommands.Mint;
 
 /**
  * An optional policy that limits the rate of minting by requiring a proof of work for each new coin.
  *
  * <p>The mint, which issues the coins, must find a nonce whose SHA-256 digest begins with a given number of hexadecimal
- * {@code f} digits. The digest also covers the group, the serial number and the denomination, as in Hashcash (Back,
+ * {@code f} digits. The digest also covers the group, the total minted value and the denomination, as in Hashcash (Back,
  * 2002). The work plays no role in consensus, and the mint's key must still authorize every coin.
  *
  * <p>The original design notes generate random UUIDs until one begins with {@code ff}, which nobody can verify. The
@@ -26,17 +25,11 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 public record ProofOfWork(int digits) {
     public static final int DIGITS_MAX = 12;
 
-    /** The most coins that one command can issue with proofs. */
-    public static final int COINS_MAX = 16_384;
-
     /** Demands no work. */
     public static final ProofOfWork NONE = new ProofOfWork(0);
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra proof of work 1");
     private static final int DIGIT_BITS = 4;
-
-    /** The cost of verifying one nonce. */
-    private static final int NONCE_STEPS = 64;
 
     /**
      * Checks the values.
@@ -47,9 +40,13 @@ public record ProofOfWork(int digits) {
         checkArgument(digits >= 0 && digits <= DIGITS_MAX, "expected 0 to %s digits, got %s", DIGITS_MAX, digits);
     }
 
-    /** Searches for the coin's smallest valid nonce from 1, which is also the number of attempts. */
-    public long solve(Digest group, CoinId coin, long denomination) {
-        Puzzle puzzle = new Puzzle(group, coin.serial(), denomination);
+    /**
+     * Searches for a coin's smallest valid nonce from 1, which is also the number of attempts.
+     *
+     * @param minted the {@link Supply#minted} before this coin. Unlike the next serial number, only the mint changes it
+     */
+    public long solve(Digest group, long minted, long denomination) {
+        Puzzle puzzle = new Puzzle(group, minted, denomination);
         long nonce = 1;
         while (puzzle.digits(nonce) < digits) {
             nonce++;
@@ -58,28 +55,29 @@ public record ProofOfWork(int digits) {
     }
 
     /**
-     * Does the work for 1 to {@value #COINS_MAX} coins and returns the mint's command.
+     * Does the work for 1 to {@value Ledger#COINS_MAX} coins and returns the mint's command.
      *
-     * @param first must be the ledger's next serial number when the command executes
+     * @param minted must be the ledger's {@link Supply#minted} when the command executes
      * @throws IllegalArgumentException if the count is out of range
      */
-    public Mint mintCommand(Digest group, CoinId first, long denomination, int count, ClientId receiver) {
-        checkArgument(count >= 1 && count <= COINS_MAX, "expected 1 to %s coins, got %s", COINS_MAX, count);
+    public Mint mintCommand(Digest group, long minted, long denomination, int count, ClientId receiver) {
+        checkArgument(
+                count >= 1 && count <= Ledger.COINS_MAX, "expected 1 to %s coins, got %s", Ledger.COINS_MAX, count);
         ByteBuffer nonces = ByteBuffer.allocate(count * Long.BYTES);
         for (int i = 0; i < count; i++) {
-            nonces.putLong(solve(group, new CoinId(first.serial() + i), denomination));
+            nonces.putLong(solve(group, minted + i * denomination, denomination));
         }
-        return new Mint(denomination, count, receiver, first.serial(), ByteString.copyFrom(nonces.flip()));
+        return new Mint(denomination, count, receiver, 0, ByteString.copyFrom(nonces.flip()));
     }
 
-    boolean isProved(Mint mint, Digest group, long firstSerial, WorkMeter work) {
-        if (mint.count() > COINS_MAX || mint.nonces().size() != mint.count() * Long.BYTES) {
+    boolean isProved(Mint mint, Digest group, long minted) {
+        if (mint.nonces().size() != mint.count() * Long.BYTES) {
             return false;
         }
-        work.spend((long) NONCE_STEPS * mint.count());
         ByteBuffer nonces = mint.nonces().asReadOnlyByteBuffer();
         for (int i = 0; i < mint.count(); i++) {
-            if (new Puzzle(group, firstSerial + i, mint.denomination()).digits(nonces.getLong()) < digits) {
+            if (new Puzzle(group, minted + i * mint.denomination(), mint.denomination()).digits(nonces.getLong())
+                    < digits) {
                 return false;
             }
         }
@@ -91,11 +89,11 @@ public record ProofOfWork(int digits) {
         private final MessageDigest sha256 = Digest.newSha256();
         private final ByteBuffer input = ByteBuffer.allocate(Digest.BYTES + Long.BYTES);
 
-        Puzzle(Digest group, long serial, long denomination) {
+        Puzzle(Digest group, long minted, long denomination) {
             Digest.hasher()
                     .addSized(DOMAIN)
                     .add(group)
-                    .add(serial)
+                    .add(minted)
                     .add(denomination)
                     .digest()
                     .bytes()

@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.ClientId;
  *
  * @param hop how often the coin has moved so far
  */
-public record Spend(CoinId coin, int hop, ClientId receiver) {
+public record Spend(CoinId coin, long hop, ClientId receiver) {
     /**
      * Checks the values.
      *

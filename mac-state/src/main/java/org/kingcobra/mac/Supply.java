@@ -12,16 +12,15 @@ import org.apiguardian.api.API;
  * @param held the value that participants can spend
  * @param escrowed the value that is locked in escrows
  * @param retired the value that holders have taken out of circulation
- * @param reaped the part of the retired value that the reaper has reaped
  */
 @API(status = API.Status.STABLE)
-public record Supply(long cap, long minted, long held, long escrowed, long retired, long reaped) {
+public record Supply(long cap, long minted, long held, long escrowed, long retired) {
     /**
      * Whether the totals add up, and respect the cap.
      *
      * @return true in every state of a correct ledger
      */
     public boolean isConserved() {
-        return minted == held + escrowed + retired && reaped <= retired && minted - retired <= cap;
+        return minted == held + escrowed + retired && minted - retired <= cap;
     }
 }

@@ -1,112 +1,75 @@
 package org.kingcobra.mac;
 
-import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Decoded;
-import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.mac.internal.ledger.Participants;
-import org.kingcobra.mac.ledger.Hop;
-import org.kingcobra.mac.ledger.HopKind;
-import org.kingcobra.mac.ledger.RecordProof;
+import org.kingcobra.bft.model.Digest;
 
 /**
- * The verifiable chain of custody of a coin: its transfers (<i>hops</i>), newest first.
+ * A page of a coin's chain of custody, newest hop first. Where the coin was issued as change, the trail continues with
+ * the largest coin that was handed in for it. To follow another source, ask for that source's trail.
  *
- * <p>Each step has a Merkle inclusion proof, so it cannot be altered. Each step also refers to its predecessor, so none
- * can be omitted. The trail itself does not prove that its first step is the latest transfer. The client relies on f+1
- * matching replies for that.
+ * <p>Each hop contains the hash of the hop before it, so no hop can be edited or removed unnoticed. To convince a third
+ * party, ask for the first page with {@code Client.receipt}. The receipt proves the {@link #head}, and
+ * {@link #reasonAgainst} verifies the rest offline.
  *
- * <p>If the coin was created as change, its oldest transfer (hop) refers to one of the coins that were exchanged for
- * it.
- *
- * @param steps {@code steps[0]} is the newest
- * @param nextHop the number of the transfer (hop) at which the trail continues, or 0 if it reaches the coin's origin
+ * @param coin the coin that the first hop gave
+ * @param head the {@link Hop#digest} of the first hop
+ * @param hops at most {@value #HOPS_MAX} hops, without their references
+ * @param isTruncated whether the next older hop has left the ledger's state, and remains only in the group's history
  */
-public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
-    /** The most steps in one answer. */
-    public static final int HOPS_MAX = 128;
+public record Trail(CoinId coin, Digest head, List<Hop> hops, boolean isTruncated) {
+    /** The most hops in one page. */
+    public static final int HOPS_MAX = 32;
 
-    public Trail {
-        steps = List.copyOf(steps);
-    }
-
-    /**
-     * One holder of the coin.
-     *
-     * @param hop the hop by which the holder got the coin
-     * @param receiver the holder's participant record
-     */
-    public record Step(RecordProof hop, RecordProof receiver) {
-        public Step {
-            Hop.of(hop); // Both throw for a malformed record.
-            Participants.id(receiver);
-        }
-
-        /** The decoded hop. Trust it only if the trail's proofs are valid. */
-        public Hop facts() {
-            return Hop.of(hop);
-        }
-
-        public ClientId holder() {
-            return Participants.id(receiver);
-        }
-    }
-
-    /** The holders, newest first. */
+    /** The key that held the money after each hop, newest first. Trust it only if the trail is valid. */
     public List<ClientId> holders() {
-        return steps.stream().map(Step::holder).toList();
+        List<ClientId> holders = new ArrayList<>();
+        for (int i = 0; i < hops.size(); i++) {
+            hops.get(i).receiverOf(coinAt(i)).ifPresent(holders::add);
+        }
+        return holders;
     }
 
-    /** Whether the trail goes back to where the coin was issued. */
+    /** Whether this page reaches back to the mint. */
     public boolean isComplete() {
-        return nextHop == 0;
+        return !hops.isEmpty() && next().isEmpty();
+    }
+
+    /** The coin, payment and head with which the next page begins; empty at the mint, or if this page has no hops. */
+    public Optional<Hop.Source> next() {
+        return hops.isEmpty() ? Optional.empty() : hops.get(hops.size() - 1).sourceOf(coinAt(hops.size() - 1));
     }
 
     /**
-     * Verifies the trail of a coin against trusted roots. Returns why it is invalid, or an empty string if it is valid.
+     * Verifies the chain of hashes, offline.
+     *
+     * @param trustedHead the head from a receipt, or the digest in {@link #next} of the page before
+     * @return why the trail is invalid, or an empty string if it is valid
      */
-    public String reasonAgainst(CoinId coin, LedgerRoots believed) {
-        if (!roots.equals(believed)) {
-            return "expected proofs for the roots in question";
+    public String reasonAgainst(Digest trustedHead) {
+        if (!head.equals(trustedHead) || hops.size() > HOPS_MAX) {
+            return "expected at most " + HOPS_MAX + " hops from the head " + trustedHead.abbreviated();
         }
-        for (int i = 0; i < steps.size(); i++) {
-            String reason = reasonAgainst(i, coin);
-            if (!reason.isEmpty()) {
-                return "step " + i + ": " + reason;
+        Optional<Digest> expected = Optional.of(head);
+        for (int i = 0; i < hops.size(); i++) {
+            Hop hop = hops.get(i);
+            if (!expected.equals(Optional.of(hop.digest()))
+                    || hop.receiverOf(coinAt(i)).isEmpty()) {
+                return "expected the hop that gave " + coinAt(i) + " at position " + i;
             }
+            expected = hop.sourceOf(coinAt(i)).map(Hop.Source::digest);
         }
-        return steps.isEmpty() ? "expected at least one step" : "";
+        return expected.isEmpty() || isTruncated || hops.size() == HOPS_MAX ? "" : "expected a further hop";
     }
 
-    private String reasonAgainst(int i, CoinId coin) {
-        Step step = steps.get(i);
-        Hop hop = step.facts();
-        if (!step.hop().leadsTo(roots.hops()) || !step.receiver().leadsTo(roots.participants())) {
-            return "expected records that lead to the roots";
+    /** The coin that the hop at a position gave. */
+    private CoinId coinAt(int position) {
+        CoinId followed = coin;
+        for (Hop hop : hops.subList(0, position)) {
+            followed = hop.sourceOf(followed).map(source -> source.coin().id()).orElse(followed);
         }
-        if (hop.serial() != coin.serial()) {
-            return "expected a hop of " + coin + ", got one of coin " + hop.serial();
-        }
-        if (step.receiver().index() + 1 != hop.receiver()) {
-            return "expected participant " + hop.receiver() + " as the holder";
-        }
-        boolean isFirst = hop.position() == 0;
-        if (hop.kind() != HopKind.CHANGED && isFirst != (hop.kind() == HopKind.MINTED)) {
-            return "expected the coin's origin at position 0 and nowhere else";
-        }
-        long next = i + 1 < steps.size() ? steps.get(i + 1).facts().number() : nextHop;
-        long expected = isFirst ? 0 : hop.previous();
-        return expected == next ? "" : "expected hop " + expected + " to follow, got " + next;
-    }
-
-    /** The bytes to send to a verifier. */
-    public ByteString encode() {
-        return RecordCodec.of(Trail.class).encode(this);
-    }
-
-    /** Decodes a trail without verifying it. Invalid bytes give a reason, not an exception. */
-    public static Decoded<Trail> decode(ByteString bytes) {
-        return Encodings.decode(Trail.class, bytes);
+        return followed;
     }
 }

@@ -7,14 +7,13 @@
  *
  * <ul>
  *   <li>Start with {@link Money}, whose commands let clients and services pay an amount or hold it in escrow.
- *   <li>{@link MacClient} gives clients access to balances, individual coins and proofs.
+ *   <li>{@link MacClient} gives clients access to balances and individual coins.
  *   <li>{@link PaymentSlip} is a signed payment that works like a cheque, and {@link JointTransaction} is an atomic
  *       exchange among several signers.
  *   <li>Replicas mount {@link Ledger} with a {@link LedgerConfiguration}.
  * </ul>
  *
- * <p>The service is deterministic, and every command is atomic. Only the transfers of a transfer batch succeed or fail
- * independently. {@link MacClient} is thread-safe. See {@code docs/how-to/take-payments.md} for usage, and
+ * <p>The service is deterministic, and every command is atomic. {@link MacClient} is thread-safe. See {@code docs/how-to/take-payments.md} for usage, and
  * {@code docs/explanation/ledger.md} for the design.
  */
 @NullMarked

@@ -1,6 +1,7 @@
 package org.kingcobra.mac;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.mac.Cast.valid;
 
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
@@ -13,20 +14,20 @@ class CoinTextTest {
 
     @Test
     void theCurrencyOfTheNotesIsFieldTwoAndFortyCharacters() {
-        CoinText coin = Evidence.valid(CoinText.parse(NOTES_COIN));
+        CoinText coin = valid(CoinText.parse(NOTES_COIN));
         ByteString wire =
                 ByteString.copyFrom(HexFormat.of().parseHex("1228")).concat(ByteString.copyFromUtf8(NOTES_COIN));
         assertEquals(wire, coin.toCurrency());
-        assertEquals(coin, Evidence.valid(CoinText.fromCurrency(wire)));
+        assertEquals(coin, valid(CoinText.fromCurrency(wire)));
         assertEquals(100, coin.denomination());
     }
 
     @Test
     void aCoinOfOursTravelsInBothVersions() {
         CoinText coin = new CoinText(new CoinId(7).uuid(Cast.MINT.id()), 100);
-        assertEquals(coin, Evidence.valid(CoinText.fromCurrency(coin.toCurrency())));
+        assertEquals(coin, valid(CoinText.fromCurrency(coin.toCurrency())));
         ByteString typed = CoinText.toTypedCurrency(Cast.MINT.id(), new CoinId(7), 100, 3);
-        assertEquals(coin, Evidence.valid(CoinText.fromTypedCurrency(typed)));
+        assertEquals(coin, valid(CoinText.fromTypedCurrency(typed)));
     }
 
     @Test

@@ -3,295 +3,207 @@ package org.kingcobra.mac;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
+import static org.kingcobra.mac.Cast.HOUR;
+import static org.kingcobra.mac.Cast.MINT;
+import static org.kingcobra.mac.Cast.proven;
 import static org.kingcobra.mac.Cast.spend;
+import static org.kingcobra.mac.Cast.transfer;
+import static org.kingcobra.mac.Cast.valid;
+import static org.kingcobra.mac.Cast.withOneByteChanged;
+import static org.kingcobra.mac.Trades.DEADLINE;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
+import org.kingcobra.mac.Money.Hold;
+import org.kingcobra.mac.Money.Pay;
+import org.kingcobra.mac.Money.Refund;
+import org.kingcobra.mac.Money.Release;
 
-/**
- * A payer that promises a coin in a slip and gives it to somebody else is convicted, with evidence that verifies
- * offline (invariant {@code faults-are-reported}). Nobody else is convicted (invariant {@code no-false-accusation}).
- */
 class DoubleSpendTest {
-    private static final long DEADLINE_MICROS = 1_000_000;
+    private static final Digest GROUP = ServiceHarness.groupId();
+    private static final Redeem REDEEM = redeem(ALICE, spend(1, 0, CAROL));
 
-    private final Listener listener = new Listener();
-    private final Cast cast = Cast.withThreeCoins(listener.mount());
+    private final Cast cast = Cast.withThreeCoins();
 
-    /** Alice gives Carol a slip, and the same coin to Bob. */
-    private DoubleSpend evidenceAgainstAlice() {
-        PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL));
-        cast.transfers(ALICE, spend(1, 0, BOB));
-        return convicted(slip);
+    private static Redeem redeem(Identity payer, Spend spend) {
+        return new Redeem(PaymentSlip.sign(GROUP, payer, spend, DEADLINE));
     }
 
-    private DoubleSpend convicted(PaymentSlip slip) {
-        return Evidence.doubleSpend(cast.does(CAROL, new Redeem(slip)));
-    }
-
-    @Test
-    void theEvidenceProvesOfflineWhoPaidTwice() {
-        DoubleSpend evidence = evidenceAgainstAlice();
-        assertEquals("", Evidence.reasonAgainst(evidence));
+    private DoubleSpend convictAlice() {
+        ByteString receipt = cast.harness.client(CAROL).receipt(REDEEM).file();
+        DoubleSpend evidence = assertInstanceOf(
+                        Redeemed.DoubleSpent.class, proven(REDEEM, receipt).orElseThrow())
+                .evidence();
+        assertEquals("", evidence.reasonAgainst(GROUP));
         assertEquals(ALICE.id(), evidence.accused());
-        assertEquals(new CoinId(1), evidence.coin());
-        assertEquals(Optional.of(BOB.id()), cast.ledger().owner(new CoinId(1)));
+        assertEquals(List.of(new DoubleSpendAttempted(evidence)), cast.heard);
+        return evidence;
+    }
+
+    private BlankSlip reserved() {
+        return new MacClient(cast.harness.client(ALICE))
+                .reserve(1, DEADLINE)
+                .join()
+                .orThrow();
     }
 
     @Test
-    void twoSlipsForOneCoinConvictAsWell() {
-        PaymentSlip toBob = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, BOB));
-        PaymentSlip toCarol = Evidence.slip(ALICE, DEADLINE_MICROS, spend(2, 0, CAROL), spend(1, 0, CAROL));
-        cast.done(BOB, new Redeem(toBob));
-        assertEquals("", Evidence.reasonAgainst(convicted(toCarol)));
-        assertEquals(Optional.of(ALICE.id()), cast.ledger().owner(new CoinId(2)));
+    void aValidSlipIsPaidOnce() {
+        assertTrue(cast.done(
+                        CAROL, new Redeem(valid(PaymentSlip.decode(REDEEM.slip().encode()))))
+                .isPaid());
+        cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, REDEEM);
+        cast.assertBalances(10, 100, 10);
     }
 
     @Test
-    void aPaymentByAmountConvictsUnlessItBreaksThePromisedCoin() {
-        cast.done(ALICE, new Money.Pay(BOB.id(), 20));
-        assertEquals("", Evidence.reasonAgainst(convicted(Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL)))));
+    void aReceiptProvesOfflineWhoPaidTwiceEvenAfterTheCoinIsGone() {
+        cast.done(ALICE, transfer(spend(1, 0, BOB)));
+        cast.done(BOB, new Retire(List.of(new CoinId(1))));
+        DoubleSpend evidence = convictAlice();
+        assertEquals(evidence, valid(DoubleSpend.decode(evidence.encode())));
+        assertNotEquals("", evidence.reasonAgainst(Digest.ZERO));
+        cast.assertBalances(10, 100, 0);
+    }
 
-        cast.done(BOB, new Money.Pay(ALICE.id(), 30));
+    @Test
+    void twoSlipsForOneCoinConvict() {
+        cast.done(BOB, redeem(ALICE, spend(1, 0, BOB)));
+        convictAlice();
+    }
+
+    @Test
+    void takingTheCoinBackConvicts() {
+        cast.done(ALICE, transfer(spend(1, 0, ALICE)));
+        convictAlice();
+    }
+
+    @Test
+    void payingTheReceiverOnlyAPartOfTheCoinConvicts() {
+        cast.done(ALICE, new Pay(CAROL.id(), 9, "secret"));
+        assertEquals(Optional.empty(), convictAlice().spent().payment().reference());
+    }
+
+    @Test
+    void aCoinThatAServiceTookConvictsNobody() {
+        cast.viaShop(ALICE, new Pay(BOB.id(), 10));
+        cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, REDEEM);
+        assertNotEquals(
+                "", new DoubleSpend(REDEEM.slip(), cast.ledger().hopsAfter(2).get(0)).reasonAgainst(GROUP));
+    }
+
+    @Test
+    void aMergeThatAGiftCausedConvictsNobody() {
+        cast.done(MINT, new Mint(20, Ledger.COINS_MAX, ALICE.id()));
+        cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, REDEEM);
+    }
+
+    @Test
+    void aSlipForAnothersCoinTakesNothingAndConvictsNobody() {
+        cast.refused(LedgerStatus.NOT_THE_OWNER, CAROL, redeem(BOB, spend(1, 0, CAROL)));
+        cast.done(ALICE, transfer(spend(1, 0, BOB)));
+        cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, redeem(BOB, spend(1, 0, CAROL)));
+    }
+
+    @Test
+    void onlyItsReceiverRedeemsASlipInItsGroupAndBeforeItsDeadline() {
+        cast.refused(LedgerStatus.NOT_THE_RECEIVER, BOB, REDEEM);
         cast.refused(
-                LedgerStatus.HOP_GONE_BY, CAROL, new Redeem(Evidence.slip(BOB, DEADLINE_MICROS, spend(3, 0, CAROL))));
+                LedgerStatus.SLIP_NOT_SIGNED,
+                CAROL,
+                new Redeem(PaymentSlip.sign(Digest.ZERO, ALICE, spend(1, 0, CAROL), DEADLINE)));
+        cast.harness.advanceTo(DEADLINE);
+        cast.refused(LedgerStatus.DEADLINE_PASSED, CAROL, REDEEM);
     }
 
     @Test
-    void takingTheCoinBackIsNoWayOut() {
-        PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL));
-        cast.transfers(ALICE, spend(1, 0, ALICE));
-        assertEquals("", Evidence.reasonAgainst(convicted(slip)));
+    void noByteOfASlipCanBeChanged() {
+        withOneByteChanged(REDEEM.slip().encode())
+                .flatMap(bytes -> PaymentSlip.decode(bytes).toOptional().stream())
+                .forEach(forged -> assertFalse(forged.isSigned(GROUP), forged::toString));
     }
 
     @Test
-    void movingTheCoinOnManyTimesDoesNotHideWhereItWent() {
-        PaymentSlip slip = Evidence.slip(ALICE, 100_000_000_000L, spend(1, 0, CAROL));
-        long period = Cast.CONFIGURATION.budget().periodMicros();
-        cast.transfers(ALICE, spend(1, 0, BOB));
-        for (int hop = 1; hop <= 2 * TransferRule.LOOKED_BACK_MAX; hop++) {
-            if (hop % 200 == 0) {
-                cast.harness.advanceTo(hop / 200 * period);
-            }
-            cast.harness.execute(BOB, Ledger.TAG, LedgerCommands.transfer(List.of(spend(1, hop, BOB))));
-        }
-        assertEquals("", Evidence.reasonAgainst(convicted(slip)));
+    void aReceiptWithAnotherHopProvesNothing() {
+        cast.done(ALICE, transfer(spend(1, 0, BOB)));
+        byte[] receipt = cast.harness.client(CAROL).receipt(REDEEM).file().toByteArray();
+        receipt[Bytes.indexOf(receipt, BOB.id().key().toByteArray())] ^= 1;
+        assertEquals(Optional.empty(), proven(REDEEM, ByteString.copyFrom(receipt)));
     }
 
     @Test
-    @Tag("full")
-    void buryingHopsInTileFilesDoesNotHideADoubleSpend() {
-        PaymentSlip slip = Evidence.slip(ALICE, EscrowCommands.SLIP_MICROS_MAX, spend(2, 0, CAROL), spend(1, 0, CAROL));
-        cast.transfers(ALICE, spend(1, 0, BOB));
-        for (int period = 0; period < 17; period++) {
-            cast.harness.advanceTo((period + 1) * Cast.CONFIGURATION.budget().periodMicros());
-            List<Spend> renewals = IntStream.rangeClosed(250 * period + 1, 250 * period + 250)
-                    .mapToObj(hop -> spend(1, hop, BOB))
-                    .toList();
-            cast.done(BOB, LedgerCommands.transfer(renewals));
-        }
-        cast.done(Cast.MINT, new Mint(1, 1 << 18, BOB.id()));
-        assertTrue(cast.does(CAROL, new Redeem(slip)).is(CoreStatus.TOO_MUCH_WORK));
-
-        Redeemed redeemed = client(CAROL).redeem(slip).join().orThrow();
-
-        assertEquals(
-                "",
-                Evidence.reasonAgainst(
-                        assertInstanceOf(Redeemed.DoubleSpent.class, redeemed).evidence()));
-    }
-
-    @Test
-    void noHopThatTheReceiverNamesFramesThePayer() {
-        cast.transfers(ALICE, spend(1, 0, ALICE));
-        cast.transfers(ALICE, spend(2, 0, ALICE));
-        cast.transfers(ALICE, spend(2, 1, BOB));
-        PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 1, CAROL));
-        cast.done(CAROL, new Redeem(slip.encode(), 4));
-        cast.transfers(CAROL, spend(1, 2, BOB));
-
-        for (long hop = -1; hop <= 9; hop++) {
-            cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, new Redeem(slip.encode(), hop));
+    void aHopThatDoesNotContradictTheSlipIsNoEvidence() {
+        cast.harness.advanceTo(1);
+        cast.done(ALICE, transfer(spend(1, 0, BOB)));
+        Hop spent = convictAlice().spent();
+        for (PaymentSlip innocent : List.of(
+                redeem(ALICE, spend(1, 0, BOB)).slip(),
+                redeem(ALICE, spend(2, 0, CAROL)).slip(),
+                redeem(ALICE, spend(1, 2, CAROL)).slip(),
+                redeem(BOB, spend(1, 0, CAROL)).slip(),
+                PaymentSlip.sign(GROUP, ALICE, spend(1, 0, CAROL), 1))) {
+            assertNotEquals("", new DoubleSpend(innocent, spent).reasonAgainst(GROUP));
         }
     }
 
     @Test
-    void servicesAboveReceiveTheDoubleSpendWithItsEvidence() {
-        DoubleSpend evidence = evidenceAgainstAlice();
-        assertEquals(
-                List.of(new DoubleSpendAttempted(ALICE.id(), CAROL.id(), new CoinId(1), evidence.encode())),
-                listener.heard());
+    void noMergePaymentOrRefundTakesAReservedCoin() {
+        PaymentSlip slip = reserved().payTo(CAROL.id(), ALICE);
+        cast.done(MINT, new Mint(2, 32, ALICE.id()));
+        cast.done(ALICE, new Pay(BOB.id(), 83));
+        cast.refused(LedgerStatus.COIN_IN_ESCROW, ALICE, transfer(slip.spend()));
+        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Refund(new EscrowId(Ledger.TAG, 1)));
+        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Release(new EscrowId(Ledger.TAG, 1)));
+        cast.refused(LedgerStatus.NOT_THE_OWNER, CAROL, redeem(BOB, slip.spend()));
+        assertTrue(cast.done(CAROL, new Redeem(slip)).isPaid());
+        cast.assertBalances(0, 183, 1);
     }
 
     @Test
-    void aValidSlipIsPaid() {
-        PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL), spend(2, 0, CAROL));
-        cast.done(CAROL, new Redeem(slip));
-        assertEquals(20, cast.ledger().balance(CAROL.id()));
-        cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, new Redeem(slip));
-        assertEquals(List.of(), listener.heard());
-    }
-
-    /** After two devices, a lost answer or a changed mind, the ledger only refuses the second spend. */
-    @Test
-    void spendsThatTheOrderRefusesConvictNobody() {
-        cast.transfers(ALICE, spend(1, 0, BOB));
-        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, LedgerCommands.transfer(List.of(spend(1, 0, CAROL))));
-        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, new OpenEscrow(List.of(spend(1, 0, CAROL)), 1_000));
-        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, Retire.of(List.of(spend(1, 0, ALICE))));
-        assertEquals(List.of(), listener.heard());
+    void aSlipCannotTakeACoinOutOfAnotherEscrow() {
+        cast.viaShop(ALICE, new Hold(ALICE.id(), 10, HOUR));
+        cast.refused(LedgerStatus.COIN_IN_ESCROW, CAROL, REDEEM);
+        Coin forBob = cast.done(ALICE, new OpenEscrow(BOB.id(), 10, DEADLINE)).coin();
+        cast.refused(LedgerStatus.COIN_IN_ESCROW, CAROL, redeem(ALICE, forBob.to(CAROL.id())));
     }
 
     @Test
-    void onlyItsReceiverRedeemsASlipAndOnlyBeforeTheDeadline() {
-        PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL));
-        cast.transfers(ALICE, spend(1, 0, BOB));
-        cast.refused(LedgerStatus.NOT_THE_RECEIVER, BOB, new Redeem(slip));
-        cast.harness.advanceTo(DEADLINE_MICROS);
+    void aReservedCoinComesBackAtTheDeadlineAndMayBeSpentThen() {
+        PaymentSlip slip = reserved().payTo(CAROL.id(), ALICE);
+        cast.harness.advanceTo(DEADLINE);
+        cast.done(ALICE, new Pay(BOB.id(), 20));
         cast.refused(LedgerStatus.DEADLINE_PASSED, CAROL, new Redeem(slip));
     }
 
     @Test
-    void aSlipForAnotherGroupOrWithoutASignatureIsRefused() {
-        List<Spend> spends = List.of(spend(1, 0, CAROL));
-        PaymentSlip elsewhere = PaymentSlip.sign(Digest.ZERO, ALICE, 0, spends, DEADLINE_MICROS);
-        cast.refused(LedgerStatus.SLIP_NOT_SIGNED, CAROL, new Redeem(elsewhere));
-        byte[] forged = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL))
-                .encode()
-                .toByteArray();
-        forged[forged.length - 1] ^= 1;
-        PaymentSlip unsigned = Evidence.valid(PaymentSlip.decode(ByteString.copyFrom(forged)));
-        cast.refused(LedgerStatus.SLIP_NOT_SIGNED, CAROL, new Redeem(unsigned));
+    void onePaymentWithChangeHonoursNoneOfItsCoins() {
+        cast.done(ALICE, new Pay(CAROL.id(), 11));
+        convictAlice();
     }
 
     @Test
-    void aCoinTakenByAServiceConvictsNobody() {
-        PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL));
-        cast.does(ALICE, Listener.calling(new Money.Pay(BOB.id(), 20)), Listener.TAG)
-                .orThrow();
-        assertEquals(Optional.of(BOB.id()), cast.ledger().owner(new CoinId(1)));
-        cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, new Redeem(slip));
-    }
-
-    /** An honest payer reserves the coins, which protects them from all her devices. */
-    @Test
-    void reservedCoinsLeaveByTheSlipAlone() {
-        MacClient alice = client(ALICE);
-        BlankSlip blank = alice.reserve(alice.coins().join().orThrow(), DEADLINE_MICROS)
-                .join()
-                .value()
-                .orElseThrow();
-        EscrowId escrow = EscrowId.of(new org.kingcobra.bft.OperationId(ALICE.id(), 1));
-        cast.refused(LedgerStatus.COIN_IN_ESCROW, ALICE, LedgerCommands.transfer(List.of(spend(1, 0, BOB))));
-        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Money.Release(escrow));
-        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Money.Refund(escrow));
-        PaymentSlip slip = blank.payTo(CAROL.id(), ALICE);
+    void aBlankSlipIsSignedOnceAndMayGoToItsPayer() {
+        BlankSlip blank = reserved();
+        cast.done(ALICE, new Redeem(blank.payTo(ALICE.id(), ALICE)));
         assertThrows(IllegalStateException.class, () -> blank.payTo(BOB.id(), ALICE));
-        PaymentSlip handedOver = Evidence.valid(PaymentSlip.decode(slip.encode()));
-        assertTrue(client(CAROL).redeem(handedOver).join().orThrow().isPaid());
-        assertEquals(20, cast.ledger().balance(CAROL.id()));
-        assertEquals(0, cast.ledger().supply().escrowed());
-    }
-
-    @Test
-    void reservedCoinsComeBackAtTheDeadlineAndCanBePaidToAnybodyThen() {
-        MacClient alice = client(ALICE);
-        PaymentSlip slip = alice.reserve(alice.coins().join().orThrow(), DEADLINE_MICROS)
-                .join()
-                .value()
-                .orElseThrow()
-                .payTo(CAROL.id(), ALICE);
-        cast.harness.advanceTo(DEADLINE_MICROS);
-        assertTrue(alice.coins().join().orThrow().get(0).move(BOB.id()).join().allDone());
-        assertEquals(
-                LedgerStatus.DEADLINE_PASSED, client(CAROL).redeem(slip).join().status());
-        assertTrue(listener.heard().stream().noneMatch(event -> event instanceof DoubleSpendAttempted));
-    }
-
-    @Test
-    void coinsAreReservedNoLongerThanTheLedgerCanLookBack() {
-        MacClient alice = client(ALICE);
-        assertEquals(
-                LedgerStatus.DEADLINE_TOO_FAR,
-                alice.reserve(alice.coins().join().orThrow(), EscrowCommands.SLIP_MICROS_MAX + 1)
-                        .join()
-                        .status());
-        assertTrue(alice.reserve(alice.coins().join().orThrow(), EscrowCommands.SLIP_MICROS_MAX)
-                .join()
-                .isDone());
-    }
-
-    @Test
-    void aSlipToOneselfTakesTheCoinsBack() {
-        MacClient alice = client(ALICE);
-        BlankSlip blank = alice.reserve(alice.coins().join().orThrow(), DEADLINE_MICROS)
-                .join()
-                .value()
-                .orElseThrow();
-        assertTrue(alice.redeem(blank.payTo(ALICE.id(), ALICE)).join().orThrow().isPaid());
-        assertEquals(20, cast.ledger().balance(ALICE.id()));
-    }
-
-    private MacClient client(Identity sender) {
-        return new MacClient(cast.harness.client(sender));
-    }
-
-    @Test
-    void noByteOfTheEvidenceCanBeChanged() {
-        ByteString encoded = evidenceAgainstAlice().encode();
-        List<Integer> survivors = new ArrayList<>();
-        for (int at = 0; at < encoded.size(); at += 7) {
-            byte[] forged = encoded.toByteArray();
-            forged[at] ^= 1;
-            Decoded<DoubleSpend> read = DoubleSpend.decode(ByteString.copyFrom(forged));
-            boolean proves = read.toOptional()
-                    .filter(evidence -> Evidence.reasonAgainst(evidence).isEmpty())
-                    .isPresent();
-            if (proves) {
-                survivors.add(at);
-            }
-        }
-        assertEquals(List.of(), survivors);
-    }
-
-    @Test
-    void aSlipThatWasHonouredOrIsForAnotherCoinIsNoEvidence() {
-        DoubleSpend evidence = evidenceAgainstAlice();
-        assertEquals(
-                "expected a coin that went to somebody else than the slip says",
-                with(evidence, Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, BOB))));
-        assertEquals(
-                "expected a slip for this coin and hop",
-                with(evidence, Evidence.slip(ALICE, DEADLINE_MICROS, spend(2, 0, CAROL), spend(1, 1, CAROL))));
-        assertEquals(
-                "expected a slip signed by the holder",
-                with(evidence, Evidence.slip(BOB, DEADLINE_MICROS, spend(1, 0, CAROL))));
-        assertFalse(evidence.reasonAgainst(Digest.ZERO, org.kingcobra.bft.crypto.Ed25519.fastest())
-                .isEmpty());
-    }
-
-    private static String with(DoubleSpend evidence, PaymentSlip slip) {
-        return Evidence.reasonAgainst(new DoubleSpend(
-                slip, evidence.owned(), evidence.spent(), evidence.payer(), evidence.receiver(), evidence.roots()));
+        cast.assertBalances(20, 100, 0);
     }
 }

@@ -5,33 +5,28 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
-import static org.kingcobra.mac.Cast.MINT;
-import static org.kingcobra.mac.Cast.spend;
+import static org.kingcobra.mac.Cast.CONFIGURATION;
+import static org.kingcobra.mac.Cast.HOUR;
 import static org.kingcobra.mac.Trades.DEADLINE;
 import static org.kingcobra.mac.Trades.EXPIRY;
 import static org.kingcobra.mac.Trades.RICE;
 import static org.kingcobra.mac.Trades.TEA;
 import static org.kingcobra.mac.Trades.handing;
 import static org.kingcobra.mac.Trades.issuing;
-import static org.kingcobra.mac.Trades.paying;
 import static org.kingcobra.mac.Trades.signed;
-import static org.kingcobra.mac.Trades.terms;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Outcome;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Commit;
-import org.kingcobra.mac.LedgerCommands.Mint;
 
-/** The ledger of these tests holds four receipts, and remembers four transactions. */
 class GoodsReceiptTest {
-    private Cast cast = new Cast(ServiceHarness.with(Ledger.mount(new LedgerConfiguration(
-            MINT.id(), 1_000, List.of(10L), new LedgerConfiguration.Budget(250, EXPIRY, 4, EXPIRY)))));
+    private final Cast cast = new Cast(CONFIGURATION.withTimeoutMax(Duration.ofNanos(2_000 * EXPIRY)));
 
     private MacClient client(Identity sender) {
         return new MacClient(cast.harness.client(sender));
@@ -51,12 +46,6 @@ class GoodsReceiptTest {
         return client(sender).receipts().join().orThrow();
     }
 
-    private void forgetTransactions() {
-        long coin =
-                client(MINT).client().call(new Mint(10, 1, CAROL.id())).first().serial();
-        IntStream.range(0, 4).forEach(hop -> committed(paying(CAROL, spend(coin, hop, CAROL), 10)));
-    }
-
     @Test
     void barterSwapsBothReceiptsOrNeither() {
         committed(issuing(TEA, CAROL, "", 1), issuing(RICE, BOB, "", 1));
@@ -68,7 +57,7 @@ class GoodsReceiptTest {
         refused(
                 LedgerStatus.NOT_AS_DESCRIBED,
                 signed(handing(new GoodsReceipt(tea.id(), TEA, ALICE.id(), 0), BOB), handing(rice, ALICE)));
-        cast = new Cast(cast.harness.restoredCopy());
+        cast.harness.restartReplica();
         MacTransaction carols =
                 client(CAROL).transaction().handOver(tea, BOB.id()).expect(RICE);
         MacTransaction bobs =
@@ -82,51 +71,28 @@ class GoodsReceiptTest {
     @Test
     void nothingIsReplayedAfterTheLedgerForgotTheTransaction() {
         JointTransaction issue = committed(issuing(TEA, BOB, "", 1));
+        JointTransaction withheld = signed(handing(held(BOB).get(0), ALICE));
         JointTransaction gift = committed(handing(held(BOB).get(0), CAROL));
         committed(handing(held(CAROL).get(0), BOB));
         refused(LedgerStatus.ALREADY_COMMITTED, gift);
-        forgetTransactions();
-        refused(LedgerStatus.NOT_AS_DESCRIBED, gift);
+        refused(LedgerStatus.NOT_AS_DESCRIBED, withheld);
+        assertEquals(Outcome.ABORTED, client(BOB).outcome(withheld).join().orThrow());
         committed(handing(held(BOB).get(0), ALICE));
         assertEquals(List.of(), held(ALICE));
         cast.harness.advanceTo(DEADLINE - 1);
         refused(LedgerStatus.ALREADY_COMMITTED, issue);
-        cast.harness.advanceTo(DEADLINE);
+        cast.harness.advance(Duration.ofDays(30));
+        assertEquals(Outcome.COMMITTED, client(BOB).outcome(issue).join().orThrow());
+        cast.harness.advance(HOUR);
         refused(LedgerStatus.DEADLINE_PASSED, issue);
         assertEquals(Outcome.NOT_KNOWN, client(BOB).outcome(issue).join().orThrow());
-    }
-
-    @Test
-    void aForgottenTransactionIsNeverReportedAsAborted() {
-        cast.done(MINT, new Mint(10, 2, ALICE.id()));
-        JointTransaction paid = committed(paying(ALICE, spend(1, 0, BOB), 10));
-        forgetTransactions();
-        assertEquals(Outcome.NOT_KNOWN, client(ALICE).outcome(paid).join().orThrow());
-        assertEquals(
-                Outcome.PENDING,
-                client(ALICE)
-                        .outcome(terms(paying(ALICE, spend(2, 0, BOB), 10)))
-                        .join()
-                        .orThrow());
-    }
-
-    @Test
-    void aWithdrawalIsAbortedEvenIfLaterDeadlinesAreForgotten() {
-        cast.done(MINT, new Mint(10, 1, ALICE.id()));
-        JointTransaction withdrawn = terms(paying(ALICE, spend(1, 0, BOB), 10));
-        forgetTransactions();
-        forgetTransactions();
-        committed(paying(ALICE, spend(1, 0, ALICE), 10));
-        assertEquals(Outcome.ABORTED, client(ALICE).outcome(withdrawn).join().orThrow());
-        committed(paying(ALICE, spend(1, 1, BOB), 10));
-        assertEquals(Outcome.ABORTED, client(ALICE).outcome(withdrawn).join().orThrow());
     }
 
     @Test
     void aReceiptEndsAtItsExpiry() {
         refused(
                 LedgerStatus.DEADLINE_TOO_FAR,
-                signed(issuing(new Goods(ALICE.id(), "tea", 1, EXPIRY + 1), BOB, "", 1)));
+                signed(issuing(new Goods(ALICE.id(), "tea", 1, 2 * EXPIRY + 1), BOB, "", 1)));
         committed(issuing(TEA, BOB, "", 1));
         cast.harness.advanceTo(EXPIRY - 1);
         GoodsReceipt tea = held(BOB).get(0);
@@ -143,25 +109,8 @@ class GoodsReceiptTest {
     }
 
     @Test
-    void freeKeysFillHalfOfTheTableAndADepositComesBack() {
-        cast.done(MINT, new Mint(10, 10, ALICE.id()));
-        committed(issuing(RICE, BOB, "", 2));
-        refused(LedgerStatus.TOO_MANY_RECEIPTS, signed(issuing(RICE, BOB, "", 1)));
-        committed(issuing(TEA, CAROL, "", 1));
-        assertEquals(40, cast.ledger().balance(ALICE.id()));
-        GoodsReceipt tea = held(CAROL).get(0);
-        EscrowId deposit = new EscrowId(Ledger.TAG, tea.id().bytes());
-        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Money.Refund(deposit));
-        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, ALICE, new Money.Release(deposit));
-        committed(handing(tea, ALICE));
-        cast.harness.advanceTo(DEADLINE);
-        assertEquals(100, cast.ledger().balance(ALICE.id()));
-        assertEquals(List.of(), cast.ledger().audit());
-    }
-
-    @Test
     void manyReceiptsComeInPages() {
-        cast = Cast.withThreeCoins();
+
         IntStream.range(0, 5).forEach(i -> committed(issuing(TEA, BOB, "lot " + i, 60), issuing(RICE, CAROL, "", 1)));
         assertEquals(300, held(BOB).stream().distinct().count());
         assertEquals(5, held(CAROL).size());

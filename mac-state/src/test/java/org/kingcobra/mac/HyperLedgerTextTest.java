@@ -2,6 +2,7 @@ package org.kingcobra.mac;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.mac.Cast.valid;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,7 @@ class HyperLedgerTextTest {
                 "ff20a894-a2c4-4002-ac39-93d053ea3020",
                 "ff203eb8-2fb4-44e6-8e65-b9989c31b140",
                 "ff14ed50-3c1d-4418-9328-c331f34d2819")) {
-            assertTrue(Evidence.valid(CoinText.parse(id + ":1")).isStandardUuid(), id);
+            assertTrue(valid(CoinText.parse(id + ":1")).isStandardUuid(), id);
         }
     }
 

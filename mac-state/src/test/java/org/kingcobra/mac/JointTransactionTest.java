@@ -9,6 +9,7 @@ import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.spend;
+import static org.kingcobra.mac.Cast.withOneByteChanged;
 import static org.kingcobra.mac.Trades.DEADLINE;
 import static org.kingcobra.mac.Trades.EXPIRY;
 import static org.kingcobra.mac.Trades.RICE;
@@ -21,7 +22,6 @@ import static org.kingcobra.mac.Trades.signed;
 import static org.kingcobra.mac.Trades.terms;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
@@ -41,16 +42,16 @@ import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
-import org.kingcobra.mac.wire.SignedTransaction;
+import org.kingcobra.mac.Money.Pay;
 
 class JointTransactionTest {
     private static final Part ALICE_PAYS = paying(ALICE, spend(1, 0, BOB), 10);
     private static final Part BOB_PAYS = paying(BOB, spend(3, 0, ALICE), 100);
     private static final JointTransaction SWAP = signed(ALICE_PAYS, BOB_PAYS);
 
-    private final Listener above = new Listener();
-    private final Cast cast = Cast.withThreeCoins(above.mount());
+    private final Cast cast = Cast.withThreeCoins();
     private final MacClient alice = client(ALICE);
     private final MacClient bob = client(BOB);
 
@@ -129,20 +130,18 @@ class JointTransactionTest {
                 LedgerStatus.RECEIPT_UNKNOWN,
                 signed(handing(new GoodsReceipt(Digest.ZERO, TEA, ALICE.id(), 0), BOB), BOB_PAYS));
         refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, signed(issuing(TEA, BOB, "", 0)));
-        above.refuse();
-        refused(LedgerStatus.LEDGER_FULL, SWAP);
+        cast.listener = event -> {
+            throw new RefusedException(Cast.Refusal.CHANGED_ITS_MIND);
+        };
+        cast.refused(Cast.Refusal.CHANGED_ITS_MIND, CAROL, new Commit(SWAP));
     }
 
     @Test
     void noByteOfASignedTransactionCanBeChangedOrAdded() {
         ByteString bytes = signed(issuing(TEA, BOB, "order", 1), BOB_PAYS).encode();
-        for (int at = 0; at < bytes.size(); at++) {
-            byte[] changed = bytes.toByteArray();
-            changed[at] ^= 1;
-            Reply reply = cast.does(BOB, new Commit(ByteString.copyFrom(changed)));
-            assertFalse(reply.effective(), "byte " + at);
-        }
-        assertEquals(List.of(), cast.harness.failures());
+        withOneByteChanged(bytes)
+                .forEach(changed -> assertFalse(
+                        cast.harness.execute(BOB, new Commit(changed)).effective()));
         assertEquals(
                 Optional.empty(),
                 JointTransaction.decode(bytes.concat(ByteString.fromHex("7801")))
@@ -150,9 +149,8 @@ class JointTransactionTest {
     }
 
     @Test
-    void aSignedPartCannotBeTakenOutOfItsTransaction() throws InvalidProtocolBufferException {
-        ByteString signature = SignedTransaction.parseFrom(SWAP.encode())
-                .getSignatures(SWAP.signers().indexOf(BOB.id()));
+    void aSignedPartCannotBeTakenOutOfItsTransaction() {
+        ByteString signature = BOB.sign(SWAP.id());
         refused(
                 LedgerStatus.SIGNATURE_MISSING,
                 new JointTransaction(
@@ -185,27 +183,24 @@ class JointTransactionTest {
         firstCoin(alice).move(BOB.id()).join();
         refused(LedgerStatus.HOP_GONE_BY, SWAP);
         assertEquals(Outcome.ABORTED, bob.outcome(SWAP).join().orThrow());
-        assertEquals(List.of(), above.heard());
+        assertEquals(List.of(), cast.heard);
     }
 
     @Test
     void aWithheldTransactionCannotTakeACoinFromUnderALaterSlip() {
-        PaymentSlip slip = alice.reserve(List.of(firstCoin(alice)), DEADLINE)
-                .join()
-                .orThrow()
-                .payTo(CAROL.id(), ALICE);
-        refused(LedgerStatus.COIN_IN_ESCROW, SWAP);
+        PaymentSlip slip = alice.reserve(10, DEADLINE).join().orThrow().payTo(CAROL.id(), ALICE);
+        refused(LedgerStatus.HOP_GONE_BY, SWAP);
         assertTrue(client(CAROL).redeem(slip).join().orThrow().isPaid());
-        assertEquals(List.of(), above.heard());
+        assertEquals(List.of(), cast.heard);
     }
 
     @Test
     void aCheatCannotHideADoubleSpendInAJointTransaction() {
         bob.commit(SWAP).join().orThrow();
-        DoubleSpend evidence =
-                Evidence.doubleSpend(cast.does(CAROL, new Redeem(Evidence.slip(ALICE, DEADLINE, spend(1, 0, CAROL)))));
+        PaymentSlip slip = PaymentSlip.sign(ServiceHarness.groupId(), ALICE, spend(1, 0, CAROL), DEADLINE);
+        DoubleSpend evidence = ((Redeemed.DoubleSpent) cast.done(CAROL, new Redeem(slip))).evidence();
         assertEquals(ALICE.id(), evidence.accused());
-        assertEquals("", Evidence.reasonAgainst(evidence));
+        assertEquals("", evidence.reasonAgainst(ServiceHarness.groupId()));
     }
 
     @Test
@@ -251,6 +246,7 @@ class JointTransactionTest {
 
     @Test
     void theLargestTransactionCommits() {
+        cast.done(ALICE, new Pay(BOB.id(), 20));
         cast.done(MINT, new Mint(1, JointTransaction.COINS_MAX, ALICE.id()));
         List<CoinPayment> payments = IntStream.range(4, 4 + JointTransaction.COINS_MAX)
                 .mapToObj(coin -> new CoinPayment(spend(coin, 0, CAROL), 1))
@@ -276,7 +272,7 @@ class JointTransactionTest {
     @Test
     void theSignedBytesNeverChange() {
         assertEquals(
-                "adb22cba",
+                "1212ac44",
                 JointTransaction.of(Digest.ZERO, List.of(issuing(TEA, BOB, "order", 1), BOB_PAYS))
                         .id()
                         .abbreviated());

@@ -1,135 +1,174 @@
 package org.kingcobra.mac;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
+import static org.kingcobra.mac.Cast.CAROL;
+import static org.kingcobra.mac.Cast.CONFIGURATION;
+import static org.kingcobra.mac.Cast.HOUR;
 import static org.kingcobra.mac.Cast.MINT;
-import static org.kingcobra.mac.Cast.spend;
+import static org.kingcobra.mac.Cast.SHOP;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.Cast.Run;
 import org.kingcobra.mac.LedgerCommands.Mint;
-import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.CoinCondition;
+import org.kingcobra.mac.LedgerQueries.CoinState;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.StatementOf;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.Money.Burn;
+import org.kingcobra.mac.Money.Grant;
+import org.kingcobra.mac.Money.Hold;
+import org.kingcobra.mac.Money.Pay;
+import org.kingcobra.mac.Money.Refund;
+import org.kingcobra.mac.Money.Release;
 
 class MintTest {
     private final Cast cast = Cast.withThreeCoins();
 
     @Test
-    void serialNumbersAreConsecutive() {
-        assertEquals(3, cast.ledger().supply().minted() / 40);
-        cast.done(MINT, new Mint(1, 5, BOB.id(), 4));
-        assertEquals(1, cast.ledger().value(new CoinId(8)));
-        assertEquals(0, cast.ledger().value(new CoinId(9)));
+    void coinsOfAnyValueGetConsecutiveSerialNumbers() {
+        cast.refused(LedgerStatus.SERIAL_NOT_NEXT, MINT, new Mint(37, 2, CAROL.id(), 5));
+        assertEquals(new Minted(new CoinId(4), 2), cast.done(MINT, new Mint(37, 2, CAROL.id(), 4)));
+        assertEquals(List.of(new Coin(4, 0, 37), new Coin(5, 0, 37)), cast.call(BOB, new HoldingsOf(CAROL.id())));
     }
 
     @Test
-    void onlyTheMintMints() {
-        cast.refused(LedgerStatus.NOT_THE_MINT, ALICE, new Mint(7, 0, ALICE.id(), 99));
+    void onlyTheMintMintsAndGrants() {
+        cast.refused(LedgerStatus.NOT_THE_MINT, ALICE, new Mint(1, 1, ALICE.id()));
+        cast.refused(LedgerStatus.NOT_THE_MINT, ALICE, new MintAmount(1, ALICE.id()));
+        cast.refused(LedgerStatus.NOT_THE_MINT, ALICE, new Grant(SHOP, true));
     }
 
     @Test
-    void noCoinsOrTooManyAreRefused() {
-        cast.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, MINT, new Mint(7, 0, ALICE.id()));
-        cast.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, MINT, new Mint(1, Minting.COINS_MAX + 1, ALICE.id()));
+    void noCoinsTooManyOrWorthlessOnesAreRefused() {
+        cast.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, MINT, new Mint(1, 0, BOB.id()));
+        cast.refused(LedgerStatus.COIN_COUNT_OUT_OF_RANGE, MINT, new Mint(1, Ledger.COINS_MAX + 1, BOB.id()));
+        cast.refused(LedgerStatus.AMOUNT_NOT_POSITIVE, MINT, new MintAmount(0, BOB.id()));
     }
 
     @Test
-    void aDenominationThatTheLedgerWasNotBootstrappedWithIsRefused() {
-        cast.refused(LedgerStatus.DENOMINATION_UNKNOWN, MINT, new Mint(7, 1, ALICE.id(), 1));
-    }
-
-    @Test
-    void aSerialNumberIsNeverGivenTwiceNotEvenThatOfAReapedCoin() {
-        cast.done(ALICE, Retire.of(List.of(spend(1, 0, ALICE))));
-        cast.done(BOB, new Reap());
-        cast.refused(LedgerStatus.SERIAL_ALREADY_MINTED, MINT, new Mint(10, 1, ALICE.id(), 1));
-    }
-
-    @Test
-    void theReaperRunsAutomaticallyWithinItsInterval() {
-        cast.harness.advanceTo(1);
-        cast.done(ALICE, Retire.of(List.of(Cast.spend(1, 0, ALICE))));
-        assertEquals(0, cast.ledger().supply().reaped());
-        cast.harness.advanceTo(1 + CoinReaper.INTERVAL_MICROS);
-        assertEquals(10, cast.ledger().supply().reaped());
-    }
-
-    @Test
-    void serialNumbersCannotBeSkipped() {
-        cast.refused(LedgerStatus.SERIAL_NOT_NEXT, MINT, new Mint(10, 1, ALICE.id(), 5));
-    }
-
-    @Test
-    void aCapBelowTheSupplyStopsTheMintAndTakesNoCoin() {
-        Cast small = new Cast(ServiceHarness.with(Ledger.mount(new LedgerConfiguration(MINT.id(), 20, List.of(10L)))));
-        setSupplyCap(small, "30");
-        small.done(MINT, new Mint(10, 3, ALICE.id()));
-        setSupplyCap(small, "20");
-        assertEquals(new Supply(30, 30, 30, 0, 0, 0), small.ledger().supply());
-        assertEquals(List.of(), small.ledger().audit());
-        small.done(ALICE, Retire.of(List.of(spend(2, 0, ALICE))));
-        small.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new Mint(10, 1, ALICE.id()));
-        small.done(ALICE, Retire.of(List.of(spend(3, 0, ALICE))));
-        small.done(MINT, new Mint(10, 1, ALICE.id()));
-    }
-
-    private static void setSupplyCap(Cast cast, String cap) {
-        cast.harness
-                .execute(
-                        ServiceHarness.identity("replica 0"),
-                        CoreCommands.TAG,
-                        CoreCommands.changeSetting("supplyCap", cap))
-                .orThrow();
+    void aRetiredOrBrokenCoinIsReapedAtOnceAndNeverMintedAgain() {
+        cast.harness.restartReplica();
+        cast.done(ALICE, new Retire(List.of(new CoinId(1))));
+        cast.done(BOB, new Pay(CAROL.id(), 1));
+        for (CoinId coin : List.of(new CoinId(1), new CoinId(3))) {
+            assertEquals(
+                    List.of(new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED)),
+                    cast.call(BOB, new HoldersOf(List.of(coin))));
+            cast.refused(LedgerStatus.SERIAL_ALREADY_MINTED, MINT, new Mint(10, 1, BOB.id(), coin.serial()));
+            cast.refused(LedgerStatus.COIN_RETIRED, ALICE, new Retire(List.of(coin)));
+        }
+        assertEquals(new Supply(CONFIGURATION.supplyCap(), 120, 110, 0, 10), cast.call(BOB, new TotalSupply()));
     }
 
     @Test
     void theSupplyCapHoldsUntilCoinsAreRetired() {
-        LedgerConfiguration capped = new LedgerConfiguration(MINT.id(), 30, List.of(10L));
-        Cast small = new Cast(ServiceHarness.with(Ledger.mount(capped)));
-        small.done(MINT, new Mint(10, 3, ALICE.id()));
-        small.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new Mint(10, 1, ALICE.id()));
-        small.done(ALICE, Retire.of(List.of(spend(2, 0, ALICE))));
-        small.done(MINT, new Mint(10, 1, ALICE.id(), 4));
+        cast.fund(CAROL, CONFIGURATION.supplyCap() - 120);
+        cast.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new MintAmount(1, BOB.id()));
+        cast.done(ALICE, new Retire(List.of(new CoinId(1))));
+        cast.fund(BOB, 10);
     }
 
     @Test
-    void aSupplyThatWouldOverflowIsRefused() {
-        long most = LedgerConfiguration.DENOMINATION_MAX;
-        LedgerConfiguration huge = new LedgerConfiguration(MINT.id(), Long.MAX_VALUE, List.of(most));
-        Cast rich = new Cast(ServiceHarness.with(Ledger.mount(huge)));
-        rich.refused(
-                LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new Mint(most, JointTransaction.COINS_MAX + 1, ALICE.id()));
-        rich.done(MINT, new Mint(most, JointTransaction.COINS_MAX, ALICE.id()));
+    void aCapBelowTheSupplyStopsTheMintAndTakesNoCoin() {
+        cast.harness
+                .execute(
+                        ServiceHarness.identity("replica 0"),
+                        CoreCommands.TAG,
+                        CoreCommands.changeSetting("supplyCap", "50"))
+                .orThrow();
+        cast.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new MintAmount(1, BOB.id()));
+        cast.done(BOB, new Pay(CAROL.id(), 60));
+        cast.assertBalances(20, 40, 60);
+    }
+
+    @Test
+    void theLargestSupplyOverflowsNoSum() {
+        Cast rich = new Cast(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE));
+        rich.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new Mint(1L << 62, 4, ALICE.id()));
+        rich.fund(ALICE, Long.MAX_VALUE);
+        rich.done(ALICE, new Pay(ALICE.id(), Long.MAX_VALUE - 1));
+        rich.viaShop(
+                ALICE,
+                new Release(rich.viaShop(ALICE, new Hold(Money.account(SHOP), Long.MAX_VALUE, HOUR))
+                        .escrow()));
+        rich.viaShop(ALICE, new Burn(Long.MAX_VALUE));
+        rich.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new MintAmount(1, ALICE.id()));
     }
 
     @Test
     void invalidConfigurationsAreRejected() {
-        assertThrows(IllegalArgumentException.class, () -> new LedgerConfiguration(MINT.id(), 0, List.of(1L)));
-        assertThrows(IllegalArgumentException.class, () -> new LedgerConfiguration(MINT.id(), 1, List.of()));
-        assertThrows(IllegalArgumentException.class, () -> new LedgerConfiguration(MINT.id(), 1, List.of(0L)));
-        assertThrows(IllegalArgumentException.class, () -> new LedgerConfiguration(MINT.id(), 1, List.of(2L, 2L)));
-        List<Long> tooLarge = List.of(1L, LedgerConfiguration.DENOMINATION_MAX + 1);
-        assertThrows(IllegalArgumentException.class, () -> new LedgerConfiguration(MINT.id(), 1, tooLarge));
+        assertThrows(IllegalArgumentException.class, () -> LedgerConfiguration.defaults(MINT.id(), 0));
+        assertThrows(IllegalArgumentException.class, () -> CONFIGURATION.withRetention(Duration.ZERO));
+        assertThrows(IllegalArgumentException.class, () -> CONFIGURATION.withTimeoutMax(Duration.ofDays(365_001)));
     }
 
     @Test
-    void differentConfigurationsGiveDifferentRoots() {
-        var other = ServiceHarness.with(Ledger.mount(new LedgerConfiguration(BOB.id(), 30, List.of(10L))));
-        var one = ServiceHarness.with(Ledger.mount(new LedgerConfiguration(MINT.id(), 30, List.of(10L))));
-        assertEquals(false, one.stateRoots().equals(other.stateRoots()));
+    void aReplicaWithAnotherConfigurationCannotTakeTheState() {
+        ServiceHarness group = ServiceHarness.with(Ledger.mount(CONFIGURATION));
+        group.upgrade();
+        group.restoredCopy(Ledger.mount(CONFIGURATION));
+        assertThrows(
+                IncompatibleServicesException.class,
+                () -> group.restoredCopy(Ledger.mount(CONFIGURATION.withRetention(HOUR))));
     }
 
     @Test
     void theUuidLeadsBackToTheCoin() {
-        UUID uuid = new CoinId(5).uuid(MINT.id());
-        assertEquals(8, uuid.version());
-        assertEquals(2, uuid.variant());
-        assertEquals(new CoinId(5), CoinId.of(uuid, MINT.id()));
+        UUID uuid = new CoinId(7).uuid(MINT.id());
+        assertEquals(new CoinId(7), CoinId.of(uuid, MINT.id()));
         assertThrows(IllegalArgumentException.class, () -> CoinId.of(uuid, BOB.id()));
+    }
+
+    @Test
+    void aRecoveryReusesNoNumberThatTheLostBatchesGaveOut() throws MalformedStateException {
+        Hold hold = new Hold(CAROL.id(), 10, HOUR);
+        EscrowId kept = cast.viaShop(ALICE, hold).escrow();
+        BatchExecutor old = cast.harness.unwrap(BatchExecutor.class);
+        Cast next = new Cast(CONFIGURATION);
+        next.harness
+                .unwrap(BatchExecutor.class)
+                .restore(old.handOver(ServiceHarness.genesis(), old.rules(), old.sequence() + 1, 1_000));
+        EscrowId lost = cast.viaShop(ALICE, hold).escrow();
+
+        Run afterwards = next.script(call -> {
+            assertEquals(1_001, call.call(new Pay(CAROL.id(), 1)).number());
+            assertEquals(1_001, call.call(hold).escrow().number());
+            assertEquals(10, call.call(new Refund(kept)));
+            assertEquals(0, call.call(new Refund(kept)));
+            assertTrue(assertThrows(RefusedException.class, () -> call.call(new Refund(lost)))
+                    .is(LedgerStatus.ESCROW_UNKNOWN));
+        });
+        long operation = Limits.operationMax(next.harness.sequence());
+        next.harness
+                .order(new EnvelopeSigner(ServiceHarness.groupId(), BOB)
+                        .sign(operation, operation, List.of(RequestedOperation.of(afterwards))))
+                .get(0)
+                .orThrow();
+
+        assertEquals(List.of(new Coin(1_001, 0, 1)), next.ledger().holdings(CAROL.id()));
+        assertFalse(next.done(BOB, new StatementOf(BOB.id(), 0)).hasGap());
     }
 }

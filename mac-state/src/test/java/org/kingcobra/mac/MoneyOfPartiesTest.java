@@ -2,6 +2,9 @@ package org.kingcobra.mac;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.mac.Cast.spend;
+import static org.kingcobra.mac.Cast.transfer;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -24,6 +27,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 
 /** Coins survive a change of keys, and no rival or service takes them. */
 class MoneyOfPartiesTest {
@@ -67,26 +73,19 @@ class MoneyOfPartiesTest {
     }
 
     private static void assertRefused(LedgerStatus expected, Client sender, Command<?> command) {
-        assertEquals(expected, LedgerStatus.of(sender.execute(NamedRequest.TAG, NamedRequest.payloadOf(command))));
+        assertEquals(expected, sender.submit(command).join().status());
     }
 
     @Test
     void aPaymentToARevokedKeyIsRefused() {
         MacClient payer = new MacClient(bolt);
-        Spend earlier = new Spend(new CoinId(4), 0, CLERK.id());
-        assertEquals(LedgerStatus.DONE, transfer(earlier));
+        bolt.call(transfer(spend(4, 0, CLERK)));
         ofCedar.revoke(CLERK.id());
 
         assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, new Money.Pay(CLERK.id(), 10));
-        assertEquals(
-                LedgerStatus.RECEIVER_REVOKED, LedgerStatus.of(decide(new LedgerCommands.Mint(10, 1, CLERK.id()))));
-        assertEquals(LedgerStatus.RECEIVER_REVOKED, transfer(new Spend(new CoinId(5), 0, CLERK.id())));
-        assertEquals(LedgerStatus.ALREADY_TRANSFERRED, transfer(earlier));
+        assertTrue(decide(new LedgerCommands.Mint(10, 1, CLERK.id())).is(LedgerStatus.RECEIVER_REVOKED));
+        assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, transfer(spend(5, 0, CLERK)));
         assertEquals(40, payer.balance(CLERK.id()).join().orThrow());
-    }
-
-    private LedgerStatus transfer(Spend spend) {
-        return LedgerStatus.of(bolt.execute(Ledger.TAG, LedgerCommands.transfer(List.of(spend))));
     }
 
     @Test
@@ -95,7 +94,7 @@ class MoneyOfPartiesTest {
         assertRefused(LedgerStatus.NOT_COLLECTABLE, cedar, collect);
         ofCedar.revoke(CLERK.id());
         assertRefused(LedgerStatus.NOT_COLLECTABLE, bolt, collect);
-        assertEquals(LedgerStatus.NOT_COLLECTABLE, LedgerStatus.of(decide(collect)));
+        assertTrue(decide(collect).is(LedgerStatus.NOT_COLLECTABLE));
         assertEquals(30, cedar.call(collect));
         assertEquals(0, cedar.call(collect));
     }
@@ -128,6 +127,28 @@ class MoneyOfPartiesTest {
         assertEquals(10, bolt.call(new Take(CLERK.id())).amount());
         decide(new Money.Grant(TAG, false)).orThrow();
         assertRefused(LedgerStatus.NOT_GRANTED, bolt, new Take(CLERK.id()));
+    }
+
+    @Test
+    void aRevokedKeySignsAwayOnlyTheCoinsThatItHasReserved() {
+        Spend reserved = group.client(CLERK)
+                .call(new OpenEscrow(CLERK.id(), 10, Trades.DEADLINE))
+                .coin()
+                .to(bolt.id());
+        Spend free = new Spend(new CoinId(3), 0, bolt.id());
+        ofCedar.revoke(CLERK.id());
+
+        assertRefused(
+                LedgerStatus.SIGNER_REVOKED,
+                bolt,
+                new Redeem(PaymentSlip.sign(bolt.groupId(), CLERK, free, Trades.DEADLINE)));
+        assertRefused(
+                LedgerStatus.SIGNER_REVOKED,
+                bolt,
+                new Commit(JointTransaction.of(bolt.groupId(), List.of(Trades.paying(CLERK, free, 10)))
+                        .signUnchecked(CLERK)));
+        assertTrue(bolt.call(new Redeem(PaymentSlip.sign(bolt.groupId(), CLERK, reserved, Trades.DEADLINE)))
+                .isPaid());
     }
 
     @Test

@@ -6,248 +6,206 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
+import static org.kingcobra.mac.Cast.CONFIGURATION;
+import static org.kingcobra.mac.Cast.HOUR;
 import static org.kingcobra.mac.Cast.MINT;
-import static org.kingcobra.mac.Cast.spend;
+import static org.kingcobra.mac.Cast.SHOP;
+import static org.kingcobra.mac.Cast.key;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.pool.EnvelopeWork;
-import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.IdempotencyStatus;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
-import org.kingcobra.mac.LedgerCommands.Redeem;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
-import org.kingcobra.mac.ledger.HopKind;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.Money.Burn;
+import org.kingcobra.mac.Money.Hold;
+import org.kingcobra.mac.Money.HoldCoins;
+import org.kingcobra.mac.Money.HoldFor;
+import org.kingcobra.mac.Money.Pay;
+import org.kingcobra.mac.Money.PayCoins;
+import org.kingcobra.mac.Money.PayFor;
+import org.kingcobra.mac.Money.Payout;
+import org.kingcobra.mac.Money.Release;
+import org.kingcobra.mac.Money.ReleasePart;
 
-/** A typed service moves its client's coins. Alice holds coins 1 and 2 of 10, and Bob coin 3 of 100. */
+/** Every request moves exactly its amount, or is refused and moves nothing. */
 class MoneyTest {
-    private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final int RELAY = 77;
+    private static final ClientId TILL = Money.account(SHOP);
 
-    record Run() implements Command<Boolean> {}
+    private final Cast cast = Cast.withThreeCoins();
 
-    private enum Refusal {
-        CHANGED_ITS_MIND
-    }
-
-    private final List<Object> answers = new ArrayList<>();
-    private Function<Invocation, ?> next = call -> true;
-    private WorkMeter shopWork = new WorkMeter();
-
-    private final Cast cast = Cast.withThreeCoins(
-            new Mount(
-                    RELAY,
-                    "relay",
-                    space -> (command, context) -> context.forward(NamedRequest.TAG, command.payload())),
-            Services.mount("shop", service -> {
-                shopWork = service.space().work();
-                service.command(Run.class, (run, call) -> answers.add(next.apply(call)));
-                service.on(
-                        EscrowRefunded.class,
-                        (refund, call) -> call.require(!refund.payer().equals(BOB.id()), Refusal.CHANGED_ITS_MIND));
-                service.timer(Run.class, (run, call) -> answers.add(next.apply(call)));
-                return this;
-            }));
-
-    private void inShop(Identity client, Function<Invocation, ?> handler) {
-        next = handler;
-        cast.harness.client(client).call(new Run());
-        assertEquals(List.of(), cast.ledger().audit());
-    }
-
-    @SuppressWarnings("unchecked") // It is the request's answer.
-    private <R> R viaShop(Identity client, Request<R> request) {
-        inShop(client, call -> call.call(request));
-        return (R) answers.get(answers.size() - 1);
-    }
-
-    private void refused(Enum<?> reason, Runnable command) {
-        var root = cast.harness.stateRoots().get(Ledger.NAME);
-        RefusedException refusal = assertThrows(RefusedException.class, command::run);
-        assertEquals(reason.name(), refusal.status().name());
-        assertEquals(root, cast.harness.stateRoots().get(Ledger.NAME));
-    }
-
-    private List<Long> balances() {
-        return List.of(ALICE, BOB, CAROL).stream()
-                .map(each -> cast.ledger().balance(each.id()))
-                .toList();
-    }
-
-    @Test
-    void aSlipToItsOwnPayerCannotCountACoinTwice() {
-        List<Spend> twice = List.of(new Spend(new CoinId(3), 0, BOB.id()), new Spend(new CoinId(3), 1, BOB.id()));
-        Redeem redeem = new Redeem(PaymentSlip.sign(ServiceHarness.groupId(), BOB, 0, twice, Long.MAX_VALUE));
-
-        refused(LedgerStatus.COIN_NAMED_TWICE, () -> cast.harness.client(BOB).call(redeem));
-    }
-
-    @Test
-    void anAmountIsPaidExactlyWithChange() {
-        Payment payment = viaShop(BOB, new Money.Pay(CAROL.id(), 37));
-        List<CoinId> paid =
-                cast.answer(BOB, new LedgerQueries.HopsAfter(payment.firstHop() - 1, payment.coins())).hops().stream()
-                        .map(hop -> new CoinId(hop.serial()))
-                        .toList();
-        assertEquals(List.of(20L, 63L, 37L), balances());
-        assertEquals(37, paid.stream().mapToLong(cast.ledger()::value).sum());
+    @ParameterizedTest
+    @CsvSource({"10, '[1]'", "11, '[4]'", "31, '[5]'", "51, '[4, 5]'", "81, '[2, 4, 5]'"})
+    void aPaymentTakesTheSmallestCoinThatCoversItOrElseTheLargest(long amount, String serials) {
+        cast.fund(ALICE, 30);
+        cast.fund(ALICE, 50);
+        long number = cast.done(ALICE, new Pay(CAROL.id(), amount)).number();
+        Hop hop = cast.ledger().hopsAfter(number - 1).get(0);
         assertEquals(
-                HopKind.PAID,
-                cast.ledger()
-                        .trail(paid.get(0))
-                        .orElseThrow()
-                        .steps()
-                        .get(0)
-                        .facts()
-                        .kind());
-        assertEquals(0, viaShop(BOB, new Money.Pay(CAROL.id(), 0)).coins());
+                serials,
+                Lists.transform(hop.sources(), source -> source.coin().serial()).toString());
+        cast.assertBalances(100 - amount, 100, amount);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3, 4, 49, 95, 96})
+    void everyRequestIsExactBetweenFullPursesOfDust(long amount) {
+        List.of(CAROL.id(), TILL, key(0)).forEach(key -> cast.done(MINT, new Mint(3, Ledger.COINS_MAX, key)));
+        assertEquals(amount, cast.viaShop(BOB, new Payout(key(0), amount)).amount());
+        assertEquals(amount, cast.done(CAROL, new Pay(TILL, amount)).amount());
+        assertEquals(amount, cast.viaShop(BOB, new Burn(amount)).amount());
+        cast.done(MINT, new Mint(3, Ledger.COINS_MAX, MINT.id()));
+        EscrowId escrow = cast.viaShop(MINT, new Hold(key(0), amount, HOUR)).escrow();
+        assertEquals(amount, cast.viaShop(BOB, new Release(escrow)));
+
+        List.of(CAROL.id(), TILL, MINT.id())
+                .forEach(payer -> assertEquals(96 - amount, cast.ledger().balance(payer)));
+        assertEquals(96 + 2 * amount, cast.ledger().balance(key(0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"21, INSUFFICIENT_FUNDS", "9223372036854775807, INSUFFICIENT_FUNDS", "-1, AMOUNT_NOT_POSITIVE"})
+    void anUnfundedOrNegativeAmountMovesNothing(long amount, LedgerStatus reason) {
+        cast.done(BOB, new Pay(TILL, 20));
+        requestsFor(amount).forEach(request -> cast.refusedViaShop(reason, ALICE, request));
+        cast.refusedViaShop(reason, ALICE, new Hold(CAROL.id(), amount, HOUR));
+        cast.refused(reason, ALICE, new OpenEscrow(CAROL.id(), amount, 1));
+    }
+
+    private List<Command<Payment>> requestsFor(long amount) {
+        EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 20, HOUR)).escrow();
+        Pay pay = new Pay(CAROL.id(), amount);
+        return List.of(
+                pay,
+                new PayFor(ALICE.id(), pay),
+                new Payout(CAROL.id(), amount),
+                new Burn(amount),
+                new ReleasePart(escrow, CAROL.id(), amount));
     }
 
     @Test
-    void namedCoinsArePaidAllOrNone() {
-        refused(
-                LedgerStatus.NOT_THE_OWNER,
-                () -> viaShop(ALICE, new Money.PayCoins(CAROL.id(), List.of(new CoinId(1), new CoinId(3)))));
-        assertEquals(10, viaShop(ALICE, new Money.PayCoins(CAROL.id(), List.of(new CoinId(2)))));
-        assertEquals(List.of(10L, 100L, 10L), balances());
+    void anAmountOfZeroFromAServiceSucceedsAndChangesNothing() {
+        for (Command<Payment> request : requestsFor(0)) {
+            Digest root = cast.harness.stateRoots().get(Ledger.NAME);
+            Payment payment = cast.viaShop(ALICE, request);
+            assertEquals(List.of(0L, 0L), List.of(payment.number(), payment.amount()));
+            assertEquals(root, cast.harness.stateRoots().get(Ledger.NAME));
+        }
     }
 
     @Test
-    void aRefusalOfEitherServiceLeavesNoPaymentAndNoChange() {
-        refused(LedgerStatus.INSUFFICIENT_FUNDS, () -> viaShop(ALICE, new Money.Pay(BOB.id(), 21)));
-        refused(LedgerStatus.INSUFFICIENT_FUNDS, () -> viaShop(CAROL, new Money.Pay(BOB.id(), 1)));
-        refused(LedgerStatus.AMOUNT_NOT_POSITIVE, () -> viaShop(ALICE, new Money.Pay(BOB.id(), -1)));
-        refused(
-                Refusal.CHANGED_ITS_MIND,
-                () -> inShop(BOB, call -> {
-                    call.call(new Money.Pay(CAROL.id(), 37));
-                    throw new RefusedException(Refusal.CHANGED_ITS_MIND);
-                }));
+    void anAmountOfZeroFromAClientIsRefused() {
+        cast.refused(LedgerStatus.AMOUNT_NOT_POSITIVE, ALICE, new Pay(BOB.id(), 0));
+        cast.refused(LedgerStatus.AMOUNT_NOT_POSITIVE, ALICE, new OpenEscrow(BOB.id(), 0, 1));
     }
 
     @Test
-    void manySmallCoinsDoNotHideALargeOne() {
-        cast.done(MINT, new Mint(1, 9_000, CAROL.id()));
-        refused(LedgerStatus.AMOUNT_NOT_PAYABLE, () -> viaShop(CAROL, new Money.Pay(BOB.id(), 4_150)));
-        cast.done(MINT, new Mint(100, 1, CAROL.id()));
-        assertEquals(4_051, viaShop(CAROL, new Money.Pay(BOB.id(), 4_150)).coins());
+    void aFundedPaymentIsNotRefusedHoweverOftenItsCoinsHaveMoved() {
+        cast.fund(CAROL, 1_000);
+        for (int i = 0; i < 160; i++) {
+            cast.call(CAROL, new Pay(MINT.id(), 990 + i % 7));
+            cast.call(MINT, new Pay(CAROL.id(), 990 + i % 7));
+        }
+        cast.assertBalances(20, 100, 1_000);
+    }
+
+    @Test
+    void aPayoutIsWholeAfterAnotherUserHasChurnedTheAccount() {
+        cast.done(BOB, new Pay(TILL, 100));
+        cast.fund(CAROL, 50);
+        cast.repeat(CAROL, 250, (call, i) -> call.call(i % 2 == 0 ? new Pay(TILL, 50) : new Payout(CAROL.id(), 50)));
+        assertEquals(100, cast.viaShop(BOB, new Payout(BOB.id(), 100)).amount());
+        cast.assertBalances(20, 100, 50);
+    }
+
+    @Test
+    void aPriceInThousandsOfCentsIsHeldAndReleased() {
+        for (int i = 0; i < 125; i++) {
+            cast.call(MINT, new Mint(1, 32, CAROL.id()));
+        }
+        EscrowId escrow = cast.viaShop(CAROL, new Hold(BOB.id(), 4_000, HOUR)).escrow();
+        assertEquals(4_000, cast.viaShop(BOB, new Release(escrow)));
+        cast.assertBalances(20, 4_100, 0);
+    }
+
+    @Test
+    void namedCoinsArePaidAndHeldAllOrNone() {
+        List<CoinId> mixed = List.of(new CoinId(1), new CoinId(3));
+        cast.refusedViaShop(LedgerStatus.NOT_THE_OWNER, ALICE, new PayCoins(CAROL.id(), mixed));
+        cast.refusedViaShop(LedgerStatus.NOT_THE_OWNER, ALICE, new HoldCoins(CAROL.id(), mixed, HOUR));
+        assertEquals(100, cast.viaShop(BOB, new PayCoins(ALICE.id(), List.of(new CoinId(3)))));
+        assertEquals(
+                110, cast.viaShop(ALICE, new HoldCoins(CAROL.id(), mixed, HOUR)).value());
+        cast.assertBalances(10, 0, 0);
+    }
+
+    @Test
+    void aRefusalOfTheCallingServiceUndoesItsPayment() {
+        cast.refused(Cast.Refusal.CHANGED_ITS_MIND, BOB, cast.script(call -> {
+            call.call(new Pay(CAROL.id(), 37));
+            throw new RefusedException(Cast.Refusal.CHANGED_ITS_MIND);
+        }));
+    }
+
+    @Test
+    void aRefusalThatTheServiceCatchesLocksNothing() {
+        cast.done(
+                BOB,
+                cast.script(call -> assertThrows(
+                        RefusedException.class, () -> call.call(new Hold(CAROL.id(), 37, Duration.ZERO)))));
+        cast.assertBalances(20, 100, 0);
     }
 
     @Test
     void aClientCannotActAsAServiceEvenThroughARelay() {
-        Money.Hold pay = new Money.Hold(CAROL.id(), 1, MINUTE);
-        refused(LedgerStatus.ONLY_FOR_SERVICES, () -> cast.harness.client(BOB).call(pay));
-        assertTrue(cast.harness.execute(BOB, RELAY, NamedRequest.payloadOf(pay)).is(LedgerStatus.ONLY_FOR_SERVICES));
+        Hold hold = new Hold(BOB.id(), 1, HOUR);
+        for (Command<?> command : List.<Command<?>>of(
+                hold,
+                new HoldFor(ALICE.id(), hold),
+                new PayFor(ALICE.id(), new Pay(BOB.id(), 1)),
+                new Payout(BOB.id(), 1),
+                new Burn(1),
+                new ReleasePart(new EscrowId(SHOP, 1), BOB.id(), 1))) {
+            cast.refused(LedgerStatus.ONLY_FOR_SERVICES, BOB, command);
+            ByteString payload = NamedRequest.payloadOf(command);
+            cast.done(
+                    BOB,
+                    cast.script(call -> assertTrue(
+                            call.context().forward(NamedRequest.TAG, payload).is(LedgerStatus.ONLY_FOR_SERVICES))));
+        }
+        cast.refusedViaShop(LedgerStatus.NOT_GRANTED, BOB, new HoldFor(ALICE.id(), hold));
     }
 
     @Test
-    void onlyTheServiceClosesItsEscrow() {
-        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 37, MINUTE)).escrow();
-        assertEquals(List.of(20L, 63L, 0L), balances());
-        refused(LedgerStatus.HELD_BY_A_SERVICE, () -> cast.harness.client(BOB).call(new Money.Release(escrow)));
-        refused(LedgerStatus.HELD_BY_A_SERVICE, () -> cast.harness.client(CAROL).call(new Money.Refund(escrow)));
-        viaShop(ALICE, new Money.Release(escrow));
-        assertEquals(List.of(20L, 63L, 37L), balances());
-        refused(LedgerStatus.ESCROW_UNKNOWN, () -> viaShop(ALICE, new Money.Release(escrow)));
+    void keysWithoutMoneyCannotUseUpTheRequestIdsOfAPayer() {
+        ServiceHarness group =
+                ServiceHarness.with(Ledger.mount(CONFIGURATION), IdempotencyService.mount(Duration.ofDays(1), 16_000));
+        group.client(MINT).call(new MintAmount(100, BOB.id()));
+        assertTrue(IntStream.range(0, 1_000)
+                .anyMatch(i -> payOnce(group.client("sybil " + i)).is(IdempotencyStatus.NO_ROOM_FOR_IDS)));
+        Payment first = payOnce(group.client(BOB)).orThrow();
+        assertEquals(first, payOnce(group.client(BOB)).orThrow());
     }
 
-    @Test
-    void aTimerReleasesAnEscrowBeforeItsDeadlineAfterAnOutage() {
-        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 37, Duration.ofHours(1)))
-                .escrow();
-        inShop(BOB, call -> call.after(Duration.ofMinutes(30), new Run()));
-        next = call -> call.call(new Money.Release(escrow));
-
-        cast.harness.advanceTo(Instant.EPOCH.plus(Duration.ofMinutes(90)));
-
-        assertEquals(List.of(20L, 63L, 37L), balances());
-    }
-
-    @Test
-    void aPayerCannotOvertakeTheReleaseOfItsEscrowInABacklog() {
-        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 37, Duration.ofHours(1)))
-                .escrow();
-        inShop(BOB, call -> call.after(Duration.ofMinutes(10), new Run()));
-        inShop(BOB, call -> call.after(Duration.ofMinutes(30), new Run()));
-        next = call -> {
-            shopWork.count(EnvelopeWork.CLIENT_STEPS_MAX);
-            return true;
-        };
-        cast.harness.advanceTo(Instant.EPOCH.plus(Duration.ofMinutes(90)));
-
-        refused(LedgerStatus.HELD_BY_A_SERVICE, () -> cast.harness.client(BOB).call(new Money.Refund(escrow)));
-
-        next = call -> call.call(new Money.Release(escrow));
-        cast.harness.advance(Duration.ofSeconds(1));
-        assertEquals(List.of(20L, 63L, 37L), balances());
-    }
-
-    @Test
-    void aTimerActsForItsClientAndMayRefundAfterTheDeadline() {
-        EscrowId escrow = viaShop(ALICE, new Money.HoldCoins(CAROL.id(), List.of(new CoinId(1)), MINUTE))
-                .escrow();
-        inShop(ALICE, call -> call.after(MINUTE, new Run()));
-        next = call -> {
-            call.call(new Money.Refund(escrow));
-            return call.call(new Money.Pay(BOB.id(), 15));
-        };
-        cast.harness.advance(MINUTE);
-        assertEquals(List.of(5L, 115L, 0L), balances());
-    }
-
-    @Test
-    void aListenerThatRefusesARefundKeepsNoCoinsLocked() {
-        viaShop(BOB, new Money.HoldCoins(CAROL.id(), List.of(new CoinId(3)), MINUTE));
-        viaShop(ALICE, new Money.HoldCoins(CAROL.id(), List.of(new CoinId(1)), MINUTE.plusSeconds(1)));
-        cast.harness.expectingFailures().advance(MINUTE.plusSeconds(1));
-        assertEquals(List.of(20L, 100L, 0L), balances());
-        assertEquals(List.of(), cast.ledger().audit());
-        assertEquals(1, cast.harness.failures().size());
-    }
-
-    @Test
-    void aCoinThatAServiceChoseIsNoEvidenceAndNoTransferOfTheHolder() {
-        PaymentSlip slip =
-                PaymentSlip.sign(ServiceHarness.groupId(), BOB, 0, List.of(spend(3, 0, ALICE)), Long.MAX_VALUE);
-        viaShop(BOB, new Money.Pay(CAROL.id(), 100));
-        assertEquals(Optional.of(CAROL.id()), cast.ledger().owner(new CoinId(3)));
-        cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, new Redeem(slip));
-        cast.refused(LedgerStatus.HOP_GONE_BY, BOB, LedgerCommands.transfer(List.of(spend(3, 0, CAROL))));
-    }
-
-    @Test
-    void anEscrowIsReleasedInPartsWithChangeAndItsReference() {
-        ByteString name = ByteString.copyFromUtf8("order 7");
-        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 100, MINUTE, "tea", Optional.of(name)))
-                .escrow();
-        assertEquals(name, escrow.name());
-        refused(
-                LedgerStatus.ONLY_FOR_SERVICES,
-                () -> cast.harness.client(BOB).call(new Money.ReleasePart(escrow, BOB.id(), 1)));
-        viaShop(CAROL, new Money.ReleasePart(escrow, ALICE.id(), 37));
-        assertEquals(List.of(57L, 0L, 0L), balances());
-        refused(LedgerStatus.INSUFFICIENT_FUNDS, () -> viaShop(CAROL, new Money.ReleasePart(escrow, ALICE.id(), 64)));
-        viaShop(CAROL, new Money.Release(escrow));
-        assertEquals(List.of(57L, 0L, 63L), balances());
-        assertEquals(
-                List.of("37 tea leaves 63", "63 tea leaves 0"),
-                cast.answer(BOB, new LedgerQueries.StatementOf(BOB.id(), 2)).lines().stream()
-                        .map(line -> line.payment().amount() + " "
-                                + line.payment().reference().orElseThrow() + " leaves " + line.balance())
-                        .toList());
+    private static Answer<Payment> payOnce(Client payer) {
+        return RequestIds.submit(payer, "rent", new Pay(ALICE.id(), 30)).join();
     }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 
 class ProofOfWorkTest {
     private static final ProofOfWork FF = new ProofOfWork(2);
@@ -25,7 +26,7 @@ class ProofOfWorkTest {
         int mints = 10_000;
         int binAttempts = 64;
         long[] attempts = IntStream.rangeClosed(1, mints)
-                .mapToLong(serial -> FF.solve(Digest.ZERO, new CoinId(serial), 1))
+                .mapToLong(minted -> FF.solve(Digest.ZERO, minted, 1))
                 .toArray();
         int[] observed = new int[16];
         Arrays.stream(attempts).forEach(count -> observed[(int) Math.min(15, (count - 1) / binAttempts)]++);
@@ -42,14 +43,15 @@ class ProofOfWorkTest {
 
     @Test
     void workIsNeededForEachCoinAndReplacesNoKey() {
-        Cast cast = new Cast(ServiceHarness.with(Ledger.mount(Cast.CONFIGURATION.with(FF))));
-        Mint proved = FF.mintCommand(ServiceHarness.groupId(), new CoinId(1), 10, 3, ALICE.id());
+        Cast cast = new Cast(Cast.CONFIGURATION.with(FF));
+        Mint proved = FF.mintCommand(ServiceHarness.groupId(), 0, 10, 3, ALICE.id());
         ByteString nonces = proved.nonces();
         cast.refused(LedgerStatus.NOT_THE_MINT, ALICE, proved);
         cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(10, 3, ALICE.id()));
-        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, FF.mintCommand(Digest.ZERO, new CoinId(1), 10, 3, ALICE.id()));
+        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, FF.mintCommand(Digest.ZERO, 0, 10, 3, ALICE.id()));
         cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(100, 3, ALICE.id(), 1, nonces));
         cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(10, 6, ALICE.id(), 1, nonces.concat(nonces)));
+        cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new MintAmount(10, ALICE.id()));
         cast.done(MINT, proved);
         cast.refused(LedgerStatus.WORK_NOT_PROVED, MINT, new Mint(10, 3, ALICE.id(), 0, nonces));
         MacClient restored = new MacClient(cast.harness.restoredCopy().client(MINT));

@@ -3,7 +3,7 @@ package org.kingcobra.mac;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
-import static org.kingcobra.mac.Cast.spend;
+import static org.kingcobra.mac.Cast.valid;
 
 import java.util.Collections;
 import java.util.List;
@@ -59,6 +59,6 @@ final class Trades {
 
     /** As another process receives it. */
     static JointTransaction sent(JointTransaction transaction) {
-        return Evidence.valid(JointTransaction.decode(transaction.encode()));
+        return valid(JointTransaction.decode(transaction.encode()));
     }
 }

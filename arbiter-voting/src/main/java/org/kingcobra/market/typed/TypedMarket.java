@@ -195,8 +195,8 @@ public final class TypedMarket {
      * Orders as {@link org.kingcobra.market.MarketCommands.Buy} does, and answers with the goods. It accepts goods that
      * follow the schema, which ends their dispute window: use {@link #purchase} to check them first. A refusal is the
      * ledger's, a {@link Refusal} or a {@link MarketStatus}: {@code NOT_OFFERED} if nobody sells for at most this
-     * price, and {@code DEADLINE_PASSED} after a refund. If the future fails, {@link MarketClient#settle} finds out
-     * about the order.
+     * price, and {@code DEADLINE_PASSED} after a refund. If the future fails, the order may still have been placed.
+     * To retry safely, send {@code Buy} or {@code PurchaseOrder} under a request id instead.
      *
      * @throws IllegalArgumentException if the order cannot be encoded, or is too large
      */

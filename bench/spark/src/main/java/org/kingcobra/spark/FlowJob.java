@@ -29,7 +29,7 @@ public final class FlowJob {
             SELECT party, sum(inflow) AS inflow, sum(outflow) AS outflow
             FROM (SELECT payee AS party, amount AS inflow, 0L AS outflow FROM edges
                   UNION ALL SELECT payer, 0L, amount FROM edges
-                  UNION ALL SELECT payer, 0L, 0L FROM period WHERE payer = payee)
+                  UNION ALL SELECT payer, 0L, 0L FROM period WHERE payer = payee AND payments > 0)
             GROUP BY party""";
     private static final String PARTIES = """
             SELECT sums.party, inflow, outflow, s.party AS strong, w.party AS weak
@@ -37,11 +37,17 @@ public final class FlowJob {
             JOIN strong ON strong.id = own.id JOIN ids s ON s.id = strong.label
             JOIN weak ON weak.id = own.id JOIN ids w ON w.id = weak.label""";
     private static final String TRAILS = """
-            SELECT coin, count(*) AS hops, max_by(payee, time) AS holder, count_if(gap) AS gaps
-            FROM (SELECT coin, time, payee,
-                         position <> lag(position, 1, -1) OVER trail + 1
-                             OR (payer <> lag(payee) OVER trail AND NOT (kind <=> 'CHANGED')) AS gap
-                  FROM hops WHERE coin IS NOT NULL WINDOW trail AS (PARTITION BY coin ORDER BY time))
+            SELECT coin, count_if(given) AS hops, max_by(party, step) AS holder, count_if(gap) AS gaps
+            FROM (SELECT coin, 2 * time + int(given) AS step, party, given,
+                         NOT given AND NOT (lag(given) OVER trail <=> true AND lag(party) OVER trail <=> party
+                                            AND lag(position) OVER trail <=> position) AS gap
+                  FROM (SELECT time, party, given,
+                               bigint(split_part(item, ':', 1)) AS coin, split_part(item, ':', 2) AS position
+                        FROM (SELECT time, payer AS party, false AS given, explode(split(taken, ' ')) AS item FROM hops
+                              UNION ALL SELECT time, payee, true, explode(split(paid, ' ')) FROM hops
+                              UNION ALL SELECT time, payer, true, `change` FROM hops)
+                        WHERE item <> '')
+                  WINDOW trail AS (PARTITION BY coin ORDER BY time, given))
             GROUP BY coin""";
     private static final String TAX = """
             SELECT party, inflow - outflow + paid AS base, paid,

@@ -90,7 +90,7 @@ final class ApplicationGroup implements MeasuredGroup {
         client = Clients.connect(group.config(), payer);
         IntStream.range(0, ACCOUNTS / OPENED_TOGETHER)
                 .forEach(part -> client.call(new Open((long) part * OPENED_TOGETHER)));
-        client.call(new LedgerCommands.Mint(5_000, 200_000, payer.id()));
+        client.call(new LedgerCommands.MintAmount(1_000_000_000, payer.id()));
     }
 
     @Override

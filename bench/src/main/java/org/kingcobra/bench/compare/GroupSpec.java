@@ -20,8 +20,6 @@ public record GroupSpec(Kind kind, int replicas, boolean isSynced, int linkMilli
         EMBEDDED,
         /** As {@link #EMBEDDED}, but the links delay the proposals of the first leader. */
         SLOW_LEADER,
-        /** As {@link #EMBEDDED}, with the ledger as its service. */
-        LEDGER,
         BFTSMART,
         RATIS,
         JRAFT

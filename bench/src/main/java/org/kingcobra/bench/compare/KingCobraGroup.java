@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.kingcobra.bench.compare.GroupSpec.Kind;
-import org.kingcobra.bench.ledger.CoinHolders;
-import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Pipeline;
@@ -31,8 +29,6 @@ import org.kingcobra.bft.model.Identity;
 /** A group of this or another build of the library, with the options that a user gets by default. */
 final class KingCobraGroup implements MeasuredGroup {
     private static final int IN_FLIGHT = 64;
-    private static final int COINS = 1_000_000;
-    private static final int COMMAND_TRANSFERS = 4_000;
     private static final Duration TIME_BEFORE_CRASH = Duration.ofMillis(300);
 
     /** Each operation is signed alone. The long timeout is for large groups on few cores. */
@@ -63,9 +59,7 @@ final class KingCobraGroup implements MeasuredGroup {
     KingCobraGroup(GroupSpec spec, MeasuredService service, Path folder) {
         this.spec = spec;
         this.service = service;
-        Mount[] mounts = spec.kind() == Kind.LEDGER
-                ? new Mount[] {CoinHolders.ledger()}
-                : service.mounts().toArray(Mount[]::new);
+        Mount[] mounts = service.mounts().toArray(Mount[]::new);
         this.hosting = spec.kind() == Kind.TLS ? new TlsGroup(spec, folder, mounts) : new Embedded(spec, mounts);
     }
 
@@ -81,10 +75,6 @@ final class KingCobraGroup implements MeasuredGroup {
             case TYPED_TRANSFERS, TYPED_QUERIES, PAYMENTS ->
                 throw new IllegalArgumentException("expected the group of an application for " + traffic);
             case PIPELINED -> pipelined(clients);
-            case TRANSFERS ->
-                new Pipeline(
-                        new Pipeline.Shape(clients, 2, COMMAND_TRANSFERS),
-                        new Wallets(this::connect, COINS).moving(COMMAND_TRANSFERS));
         };
     }
 
@@ -129,7 +119,7 @@ final class KingCobraGroup implements MeasuredGroup {
         List<Client> clients = Stream.generate(() -> connect(Identities.generate()))
                 .limit(count)
                 .toList();
-        return new Pipeline(new Pipeline.Shape(count, IN_FLIGHT, 1), (client, receipt) -> {
+        return new Pipeline(new Pipeline.Shape(count, IN_FLIGHT), (client, receipt) -> {
             var unused = clients.get(client)
                     .submit(Mount.STATE_MACHINE_TAG, ByteString.copyFrom(ValueTable.randomValue()))
                     .whenComplete((reply, failure) -> {

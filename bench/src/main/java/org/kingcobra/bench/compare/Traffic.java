@@ -10,8 +10,6 @@ public enum Traffic {
     LEADER_CRASH,
     /** Each client keeps 64 operations in flight, and signs each alone. */
     PIPELINED,
-    /** Each client keeps two commands of 4,000 transfers in flight. */
-    TRANSFERS,
     /** Waiting threads share one client, and move sums between the entries of a typed map. */
     TYPED_TRANSFERS,
     /** As {@link #TYPED_TRANSFERS}, but each call reads one entry. */

@@ -10,7 +10,8 @@ import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.state.LongColumn;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedCell;
 
 /** Operations with distinct random numbers. The group sums them up, so one that is lost or done twice changes the sum. */
 public final class NumberedLoad implements Pipeline.Target {
@@ -30,16 +31,14 @@ public final class NumberedLoad implements Pipeline.Target {
     /** An empty command changes nothing and returns the total. */
     public static Mount mount() {
         return new Mount(TAG, "sum", space -> {
-            LongColumn total = space.longs("total");
+            ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
+            ReplicatedCell<Long> sum = space.cell("sum", Codec.LONG, 0L);
             return (command, context) -> {
-                total.grow(2 - total.size());
                 if (command.payload().size() != Long.BYTES) {
-                    return Reply.done(bytes(total.get(0)).concat(bytes(total.get(1))));
+                    return Reply.done(bytes(count.get()).concat(bytes(sum.get())));
                 }
-                total.set(0, total.get(0) + 1);
-                total.set(
-                        1,
-                        total.get(1) + command.payload().asReadOnlyByteBuffer().getLong());
+                count.set(count.get() + 1);
+                sum.set(sum.get() + command.payload().asReadOnlyByteBuffer().getLong());
                 return Reply.DONE;
             };
         });

@@ -80,7 +80,7 @@ public record ProcessFault(Kind kind, int afterLeader, long awayMillis) {
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(AWAY_MILLIS_MIN)); // The device settles.
         }
         int victim = (group.leader() + afterLeader) % ProcessGroup.REPLICAS;
-        var unused = load.lap();
+        var unused = load.lapPauseMillis();
         switch (kind) {
             case KILL, WIPE, DAMAGE -> group.kill(victim);
             case SIGSTOP -> group.signal(victim, "STOP");
@@ -88,12 +88,12 @@ public record ProcessFault(Kind kind, int afterLeader, long awayMillis) {
             case KILL_ALL -> group.killAll();
         }
         Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(awayMillis));
-        double awayPauseMillis = load.lap().pauseMillis();
+        double awayPauseMillis = load.lapPauseMillis();
         bringBack(group, victim);
         double levelSeconds = group.awaitLevel();
         Uninterruptibles.sleepUninterruptibly(
                 Duration.ofMillis(AWAY_MILLIS_MIN)); // A rejoin ends with a leader change.
-        return new Cost(this, victim, awayPauseMillis, load.lap().pauseMillis(), levelSeconds);
+        return new Cost(this, victim, awayPauseMillis, load.lapPauseMillis(), levelSeconds);
     }
 
     private void bringBack(ProcessGroup group, int victim) {

@@ -6,7 +6,6 @@ import java.util.function.Consumer;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.load.internal.OpenLoop;
 import org.kingcobra.bench.load.internal.Pacer;
-import org.kingcobra.bench.load.internal.Tally;
 import org.kingcobra.bench.load.internal.Tally.Ending;
 
 /** The background load of a fault injection: a {@link Pacer} that runs until it is closed, and in which no request may fail. */
@@ -16,26 +15,12 @@ public final class PacedLoad implements AutoCloseable {
 
     private static final long DRAIN_SECONDS_MAX = 60;
 
-    /**
-     * The measurements between two calls of {@link #lap}.
-     *
-     * @param pauseMillis the longest time in which requests were unanswered and no answer came
-     * @param perSecond answered operations
-     */
-    public record Lap(double pauseMillis, double perSecond) {}
-
-    private final Pipeline.Shape shape;
     private final Pacer pacer;
-    private long lapNanos;
     private volatile String failure = "";
 
     private PacedLoad(Pipeline.Shape shape, Pipeline.Target target, double perSecond) {
-        this.shape = shape;
         OpenLoop.Plan plan = new OpenLoop.Plan(
-                perSecond / shape.operations(),
-                Duration.ofNanos(Long.MAX_VALUE),
-                shape.clients() * shape.outstanding(),
-                BACKLOG_MAX);
+                perSecond, Duration.ofNanos(Long.MAX_VALUE), shape.clients() * shape.outstanding(), BACKLOG_MAX);
         this.pacer = Pacer.start(
                 plan, Runnable::run, (number, onEnd) -> target.send((int) (number % shape.clients()), receipt(onEnd)));
     }
@@ -60,15 +45,16 @@ public final class PacedLoad implements AutoCloseable {
         };
     }
 
-    /** Ends a lap. Throws {@link LoadFailedException} if a request has failed. */
-    public Lap lap() {
+    /**
+     * Ends a lap, and returns its longest time in which requests were unanswered and no answer came.
+     *
+     * @throws LoadFailedException if a request has failed
+     */
+    public double lapPauseMillis() {
         if (!failure.isEmpty()) {
             throw new LoadFailedException(failure);
         }
-        Tally tally = pacer.lap();
-        long nanos = pacer.elapsedNanos() - lapNanos;
-        lapNanos += nanos;
-        return new Lap(tally.pauseNanos() / 1e6, 1e9 * tally.count(Ending.OK) * shape.operations() / nanos);
+        return pacer.lap().pauseNanos() / 1e6;
     }
 
     /** Returns when every request is answered. */
@@ -76,7 +62,7 @@ public final class PacedLoad implements AutoCloseable {
     public void close() {
         pacer.stopArrivals();
         boolean isDrained = pacer.awaitDrained(pacer.elapsedNanos() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS_MAX));
-        var unused = lap();
+        var unused = lapPauseMillis();
         if (!isDrained) {
             throw new LoadFailedException("no answer for " + DRAIN_SECONDS_MAX + " s");
         }

@@ -36,13 +36,11 @@ public final class Pipeline implements Load {
      * The shape of a load.
      *
      * @param outstanding the requests that a client keeps in flight
-     * @param operations the operations in one request
      */
-    public record Shape(int clients, int outstanding, int operations) {
+    public record Shape(int clients, int outstanding) {
         public Shape {
             checkArgument(clients >= 1, "expected at least 1 client, got %s", clients);
             checkArgument(outstanding >= 1, "expected at least 1 outstanding request, got %s", outstanding);
-            checkArgument(operations >= 1, "expected at least 1 operation a request, got %s", operations);
         }
     }
 
@@ -55,11 +53,7 @@ public final class Pipeline implements Load {
     public Window run(long nanos) {
         Run run = new Run(System.nanoTime(), nanos);
         LoadThreads.run(shape.clients(), run::keepBusy);
-        return new Window(
-                run.answers.sum() * shape.operations(),
-                System.nanoTime() - run.startNanos,
-                run.latencies,
-                Window.NOT_MEASURED);
+        return new Window(run.answers.sum(), System.nanoTime() - run.startNanos, run.latencies, Window.NOT_MEASURED);
     }
 
     /** One window. */

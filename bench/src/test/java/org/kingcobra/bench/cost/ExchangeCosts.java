@@ -9,7 +9,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
@@ -52,7 +52,7 @@ public final class ExchangeCosts {
 
     private static void open(ServiceHarness replica) {
         replica.advanceTo(1_000_000);
-        replica.execute(EVE, new Mint(1, TICKS, BOB.id())).orThrow();
+        replica.execute(EVE, new MintAmount(TICKS, BOB.id())).orThrow();
         replica.execute(EVE, new ListStock(new Stock("KC", EVE.id(), TICKS, 1, 1)))
                 .orThrow();
     }

@@ -12,9 +12,8 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.market.MarketCommands.Acknowledge;
 import org.kingcobra.market.MarketCommands.ClaimItem;
@@ -98,10 +97,10 @@ public final class MarketCosts {
                 sellers(replica);
                 return commands(900, i -> order(i, 0, LARGE));
             })
-            .add("order for 256 coins", replica -> {
+            .add("order, with change", replica -> {
                 sellers(replica);
                 asked(replica, BOB, 1, i -> new RegisterOffer(new TypeId(TYPE), "offer", 256, 0, Optional.empty()));
-                replica.execute(MINT, new Mint(1, 256 * 256, EVE.id()));
+                replica.execute(MINT, new MintAmount(256 * 256, EVE.id())).orThrow();
                 return commands(256, i -> order(i, 256, ByteString.EMPTY));
             })
             .add("reply, large", replica -> {
@@ -230,11 +229,15 @@ public final class MarketCosts {
     }
 
     private static PurchaseOrder order(int number, int price, ByteString body) {
-        List<CoinId> coins = IntStream.range(0, price)
-                .mapToObj(i -> new CoinId(1 + 256L * number + i))
-                .toList();
         return new PurchaseOrder(
-                bobs(number).message(), new TypeId(TYPE), Optional.empty(), price, coins, 0, body, Optional.empty());
+                bobs(number).message(),
+                new TypeId(TYPE),
+                Optional.empty(),
+                price,
+                List.of(),
+                0,
+                body,
+                Optional.empty());
     }
 
     private static RequestId bobs(int number) {

@@ -7,15 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Goods;
 import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.mac.JointTransaction.CoinPayment;
@@ -24,11 +21,10 @@ import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.LedgerQueries.OutcomeOf;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.ProofOfWork;
-import org.kingcobra.mac.Spend;
 
 /** The ledger's rows for joint transactions, goods receipts and proof of work. */
 public final class TransactionCosts {
@@ -39,15 +35,9 @@ public final class TransactionCosts {
 
     public static final ServiceCosts COMMANDS = new ServiceCosts("ledger", Ledger.mount(LEDGER))
             .add("joint: commit, 16 signers", replica -> commits(64, TransactionCosts::ofManySigners))
-            .add("joint: commit, 1,024 coins", replica -> {
-                mint(replica);
-                return commits(64, TransactionCosts::ofManyCoins);
-            })
+            .add("joint: commit, 32 coins", replica -> commits(64, i -> ofManyCoins(replica, i)))
             .add("joint: commit, 64 receipts", replica -> commits(256, TransactionCosts::ofManyReceipts))
-            .add("joint: outcome", replica -> {
-                mint(replica);
-                return often(EVE, new OutcomeOf(ofManyCoins(0)));
-            })
+            .add("joint: outcome", replica -> often(EVE, new OutcomeOf(ofManyCoins(replica, 0))))
             .add("joint: receipts", replica -> {
                 commits(8, TransactionCosts::ofManyReceipts)
                         .commands()
@@ -61,15 +51,15 @@ public final class TransactionCosts {
                     "mint with proof of work",
                     replica -> LedgerCosts.requests(
                             EVE,
-                            8,
+                            256,
                             i -> WORK.mintCommand(
-                                    ServiceHarness.groupId(), new CoinId(1 + i * 4_096L), 1, 4_096, EVE.id())));
+                                    ServiceHarness.groupId(),
+                                    (long) i * Ledger.COINS_MAX,
+                                    1,
+                                    Ledger.COINS_MAX,
+                                    EVE.id())));
 
     private TransactionCosts() {}
-
-    private static void mint(ServiceHarness replica) {
-        replica.execute(EVE, new Mint(1, 1 << 16, EVE.id())).orThrow();
-    }
 
     private static Asked commits(int count, IntFunction<JointTransaction> transaction) {
         return LedgerCosts.requests(EVE, count, i -> new Commit(transaction.apply(i)));
@@ -89,16 +79,14 @@ public final class TransactionCosts {
     }
 
     /** Each coin goes to a new key. */
-    private static JointTransaction ofManyCoins(int number) {
-        List<CoinPayment> payments = LongStream.rangeClosed(1, JointTransaction.COINS_MAX)
-                .map(i -> (long) number * JointTransaction.COINS_MAX + i)
-                .mapToObj(coin -> new Spend(
-                        new CoinId(coin),
-                        0,
-                        new ClientId(Digest.hasher().add(coin).digest().bytes())))
-                .map(spend -> new CoinPayment(spend, 1))
+    private static JointTransaction ofManyCoins(ServiceHarness replica, int number) {
+        Identity payer = Identities.wellKnown("costs payer " + number);
+        replica.execute(EVE, new Mint(1, JointTransaction.COINS_MAX, payer.id()))
+                .orThrow();
+        List<CoinPayment> payments = LedgerCosts.holdings(replica, payer.id()).stream()
+                .map(coin -> new CoinPayment(coin.to(LedgerCosts.key(coin.serial())), 1))
                 .toList();
-        return signed(List.of(EVE), List.of(new Part(EVE.id(), "", DEADLINE_MICROS, payments, List.of())));
+        return signed(List.of(payer), List.of(new Part(payer.id(), "", DEADLINE_MICROS, payments, List.of())));
     }
 
     private static Part issuing(Identity issuer, int number, int receipts) {

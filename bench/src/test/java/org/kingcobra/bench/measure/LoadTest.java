@@ -42,15 +42,15 @@ class LoadTest {
     }
 
     @Test
-    void everyRequestOfAPipelineCountsForTheOperationsThatItCarries() {
+    void everyRequestOfAPipelineCountsAsOneOperation() {
         AtomicLong sent = new AtomicLong();
-        Pipeline.Shape shape = new Pipeline.Shape(2, 4, 1_000);
+        Pipeline.Shape shape = new Pipeline.Shape(2, 4);
         Window window = new Pipeline(shape, (client, receipt) -> {
                     sent.incrementAndGet();
                     receipt.answered();
                 })
                 .run(NANOS);
-        assertEquals(1_000 * sent.get(), window.operations());
+        assertEquals(sent.get(), window.operations());
         assertEquals(sent.get(), window.latencyNanos().getTotalCount());
     }
 
@@ -58,7 +58,7 @@ class LoadTest {
     void aPipelineKeepsNoMoreUnansweredThanItsShapeAndWaitsForTheLast() {
         AtomicInteger most = new AtomicInteger();
         Deque<Pipeline.Receipt> unanswered = new ArrayDeque<>();
-        Window window = new Pipeline(new Pipeline.Shape(1, 4, 1), (client, receipt) -> {
+        Window window = new Pipeline(new Pipeline.Shape(1, 4), (client, receipt) -> {
                     unanswered.add(receipt);
                     most.accumulateAndGet(unanswered.size(), Math::max);
                     if (unanswered.size() == 4) {
@@ -76,13 +76,13 @@ class LoadTest {
 
     @Test
     void aPipelineFillsOnceAlthoughItsWindowIsOver() {
-        Pipeline pipeline = new Pipeline(new Pipeline.Shape(2, 4, 1), (client, receipt) -> receipt.answered());
+        Pipeline pipeline = new Pipeline(new Pipeline.Shape(2, 4), (client, receipt) -> receipt.answered());
         assertEquals(8, pipeline.run(0).operations());
     }
 
     @Test
     void aRefusedRequestFailsThePipeline() {
-        Pipeline pipeline = new Pipeline(new Pipeline.Shape(1, 2, 1), (client, receipt) -> receipt.failed("status 5"));
+        Pipeline pipeline = new Pipeline(new Pipeline.Shape(1, 2), (client, receipt) -> receipt.failed("status 5"));
         assertEquals(
                 "status 5",
                 assertThrows(LoadFailedException.class, () -> pipeline.run(NANOS))

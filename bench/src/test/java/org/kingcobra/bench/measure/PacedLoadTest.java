@@ -13,16 +13,16 @@ class PacedLoadTest {
     private final BlockingQueue<Pipeline.Receipt> sent = new LinkedBlockingQueue<>();
 
     @Test
-    void aLapCountsAnswersAndAFailedRequestFailsTheLoad() throws InterruptedException {
+    void aLapEndsAfterAnswersAndAFailedRequestFailsTheLoad() throws InterruptedException {
         PacedLoad load = PacedLoad.start(
-                new Pipeline.Shape(2, 1, 1),
+                new Pipeline.Shape(2, 1),
                 (client, receipt) -> {
                     receipt.answered();
                     sent.add(receipt);
                 },
                 1_000);
         Pipeline.Receipt first = sent.take();
-        assertTrue(load.lap().perSecond() > 0);
+        assertTrue(load.lapPauseMillis() >= 0);
         first.failed("refused");
         assertEquals(
                 "refused", assertThrows(LoadFailedException.class, load::close).getMessage());

@@ -87,6 +87,23 @@ final class StorageQuota {
         }
     }
 
+    /** Whether the current client would exceed its quota if the capacity were a quarter smaller. */
+    boolean exceedsSoftLimit(int version) {
+        long capacity = capacityIn(version);
+        if (work.payer().isEmpty() || capacity == Long.MAX_VALUE) {
+            return false;
+        }
+        ClientId account = group.accounts().of(work.payer().orElseThrow().client());
+        long held = accounts.heldBy(account);
+        long total = accounts.totalBytes();
+        long free = Math.min(capacity - total, group.freeBytes(total));
+        return held > softPart(total + free) - total && held > softPart(group.shareBytes(account, capacity));
+    }
+
+    private static long softPart(long bytes) {
+        return bytes - bytes / 4;
+    }
+
     /** Adds bytes to an account, or gives them back if they are negative. */
     void book(long account, long bytes) {
         accounts.book(account, bytes);

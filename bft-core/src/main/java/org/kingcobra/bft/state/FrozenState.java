@@ -3,7 +3,6 @@ package org.kingcobra.bft.state;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.wire.CollectionSummary;
 import org.kingcobra.bft.internal.wire.SpaceSummary;
@@ -16,8 +15,7 @@ import org.kingcobra.bft.state.Page.PageList;
  * class.
  */
 public final class FrozenState {
-    /** @param ownRoot the root, if it does not follow from the pages */
-    private record Part(ByteString name, PageList pages, Optional<Digest> ownRoot) {}
+    private record Part(ByteString name, PageList pages) {}
 
     /** @param parts in order of name */
     private record Space(String name, List<Part> parts) {}
@@ -51,9 +49,7 @@ public final class FrozenState {
         for (int i = 0; i < own.size(); i++) {
             pages.add(own.get(i));
         }
-        spaces.get(spaces.size() - 1)
-                .parts()
-                .add(new Part(ByteString.copyFromUtf8(collection), own, contents.ownRoot()));
+        spaces.get(spaces.size() - 1).parts().add(new Part(ByteString.copyFromUtf8(collection), own));
     }
 
     /** Passes on the pages that may lie on disk. Their digests are known. */
@@ -94,7 +90,7 @@ public final class FrozenState {
                 described.addCollections(CollectionSummary.newBuilder()
                         .setNameBytes(part.name())
                         .setPages(part.pages().size()));
-                SpaceRoots.add(root, part.name(), part.ownRoot().orElseGet(part.pages()::digest));
+                StateSpace.addRoot(root, part.name(), part.pages().digest());
             }
             summary.addSpaces(described.setRoot(root.digest().bytes()));
         }

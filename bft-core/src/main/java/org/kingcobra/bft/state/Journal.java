@@ -14,19 +14,15 @@ import org.jspecify.annotations.Nullable;
 public final class Journal {
     /** A collection that can undo one change. */
     public interface Undoable {
-        /**
-         * Restores the value that an index or key had before one change. The arguments are those that were recorded.
-         */
-        void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue);
+        /** Restores the value that a key had before one change. The arguments are those that were recorded. */
+        void undo(@Nullable Object key, @Nullable Object oldValue);
     }
 
     private static final int INITIAL_CHANGES = 64;
     /**
-     * The cost in steps of changing a number in a column, and an entry of a map, including the digests at the next
-     * checkpoint. Random writes to large collections were measured at 0.2 us and 7 us.
+     * The cost in steps of changing an entry of a map, including the digests at the next checkpoint. Random writes to
+     * large maps were measured at 7 us.
      */
-    private static final int NUMBER_STEPS = 4;
-
     private static final int ENTRY_STEPS = 150;
     /**
      * The stack depth that {@link #prepare} probes. An interpreted call takes four times the stack of a compiled one,
@@ -40,11 +36,9 @@ public final class Journal {
     private static final int PAGE_BYTES_MIN = 64;
 
     private final int pageBytes;
-    private final StoredTiles tiles;
+    private final LostPageGuard lostPageGuard = new LostPageGuard();
     private final BlockCache blockCache;
     private Undoable[] collections = new Undoable[INITIAL_CHANGES];
-    private long[] indexes = new long[INITIAL_CHANGES];
-    private long[] oldNumbers = new long[INITIAL_CHANGES];
     private @Nullable Object[] keys = new @Nullable Object[INITIAL_CHANGES];
     private @Nullable Object[] oldValues = new @Nullable Object[INITIAL_CHANGES];
     private long[] oldChecksums = new long[INITIAL_CHANGES];
@@ -53,8 +47,7 @@ public final class Journal {
     private final StorageBudget storage = new StorageBudget();
     private LongSupplier idFloor = () -> 0;
     private int changes;
-    private long epoch;
-    private long committedEpoch;
+    private PageStore pageStore = PageStore.ON_HEAP;
 
     /** A journal for pages of the default size. */
     public Journal() {
@@ -75,7 +68,6 @@ public final class Journal {
                 PAGE_BYTES,
                 pageBytes);
         this.pageBytes = pageBytes;
-        this.tiles = new StoredTiles(pageBytes);
         this.blockCache = new BlockCache(pageBytes);
     }
 
@@ -84,9 +76,19 @@ public final class Journal {
         return blockCache;
     }
 
-    /** The tile store in which the logs among these collections keep their old blocks. */
-    public StoredTiles tiles() {
-        return tiles;
+    /** The guard through which these collections read their stored pages. */
+    public LostPageGuard lostPageGuard() {
+        return lostPageGuard;
+    }
+
+    /** The store for the pages of typed maps. It is the heap until {@link #keepPagesIn} is called. */
+    public PageStore pageStore() {
+        return pageStore;
+    }
+
+    /** Replaces the heap by another store for new pages. */
+    public void keepPagesIn(PageStore store) {
+        pageStore = store;
     }
 
     /** The budget that the services among these collections share. */
@@ -121,26 +123,7 @@ public final class Journal {
 
     /** A savepoint for {@link #undoTo(int)}. */
     public int mark() {
-        epoch++;
         return changes;
-    }
-
-    /**
-     * A number that changes with every mark, undo and commit. The changes of one epoch are undone together or not at
-     * all. So a collection may record only the first of them, and {@link #countNumbers count} the others.
-     */
-    public long epoch() {
-        return epoch;
-    }
-
-    /** Whether the changes of an epoch can no longer be undone. */
-    public boolean isCommitted(long earlierEpoch) {
-        return earlierEpoch < committedEpoch;
-    }
-
-    /** Counts the work of changing numbers that a record of this epoch covers. */
-    public void countNumbers(int count) {
-        work.count((long) NUMBER_STEPS * count);
     }
 
     /**
@@ -154,17 +137,6 @@ public final class Journal {
 
     private static int headroom(int calls) {
         return calls == 0 ? 0 : 1 + headroom(calls - 1);
-    }
-
-    /** Records the old number at an index, and counts the work of changing a number. */
-    public void record(Undoable collection, long index, long oldNumber) {
-        work.count(NUMBER_STEPS);
-        grow();
-        collections[changes] = collection;
-        indexes[changes] = index;
-        oldNumbers[changes] = oldNumber;
-        oldChecksums[changes] = writes.value;
-        changes++;
     }
 
     /**
@@ -183,11 +155,10 @@ public final class Journal {
     /** Undoes all changes that were recorded since the mark, newest first. */
     public void undoTo(int mark) {
         check(mark >= 0 && mark <= changes, "cannot undo to change %s of %s", mark, changes);
-        epoch++;
         while (changes > mark) {
             changes--;
             writes.value = oldChecksums[changes];
-            collections[changes].undo(indexes[changes], oldNumbers[changes], keys[changes], oldValues[changes]);
+            collections[changes].undo(keys[changes], oldValues[changes]);
             keys[changes] = null;
             oldValues[changes] = null;
         }
@@ -198,16 +169,12 @@ public final class Journal {
         Arrays.fill(keys, 0, changes, null);
         Arrays.fill(oldValues, 0, changes, null);
         changes = 0;
-        epoch++;
-        committedEpoch = epoch;
     }
 
     private void grow() {
         if (changes == collections.length) {
             int larger = Math.multiplyExact(changes, 2);
             collections = Arrays.copyOf(collections, larger);
-            indexes = Arrays.copyOf(indexes, larger);
-            oldNumbers = Arrays.copyOf(oldNumbers, larger);
             oldChecksums = Arrays.copyOf(oldChecksums, larger);
             keys = Arrays.copyOf(keys, larger);
             oldValues = Arrays.copyOf(oldValues, larger);

@@ -23,11 +23,6 @@ public final class Page {
             return Digest.of(bytes());
         }
 
-        /** The bytes of memory that the source takes beside the state itself. */
-        default long copiedBytes() {
-            return 0;
-        }
-
         /** See {@link Page#unverified}. */
         default byte[] unverified(int offset, int length) {
             return bytes().substring(offset, offset + length).toByteArray();
@@ -48,7 +43,6 @@ public final class Page {
     private @Nullable ByteString copy;
     private @Nullable Digest digest;
     private boolean isHeld;
-    private boolean isReplaced;
     private boolean isReadOnDemand;
 
     private Page(@Nullable Source source, @Nullable ByteString copy, @Nullable Digest digest) {
@@ -69,11 +63,6 @@ public final class Page {
      */
     public static Page from(Source source) {
         return new Page(source, null, null);
-    }
-
-    /** Spares hashing a page whose bytes are those of another. */
-    void adoptDigest(Page equal) {
-        digest = equal.digest();
     }
 
     /** As {@link #from(Source)}, with bytes that are known already. */
@@ -125,7 +114,7 @@ public final class Page {
         return source;
     }
 
-    /** Whether the disk is known to have lost the bytes. Reading them throws a {@link TileException} until a peer has sent them. */
+    /** Whether the disk is known to have lost the bytes. Reading them throws a {@link LostPageException} until a peer has sent them. */
     public boolean isLost() {
         return source != null && source.isLost();
     }
@@ -163,15 +152,6 @@ public final class Page {
             copy = bytes();
         }
         source = null;
-        isReplaced = true;
-    }
-
-    /** The memory that this page takes beside the state itself, in bytes. */
-    public long copiedBytes() {
-        if (source != null) {
-            return source.copiedBytes();
-        }
-        return isReplaced && copy != null ? copy.size() : 0;
     }
 
     @Override

@@ -6,6 +6,6 @@ public interface PageStore {
     /** A replica without a folder keeps its pages in the heap. */
     PageStore ON_HEAP = page -> page;
 
-    /** Stores a page, and returns an equal one that reads from the store. Its reads may throw a {@link TileException}. */
+    /** Stores a page, and returns an equal one that reads from the store. Its reads may throw a {@link LostPageException}. */
     Page put(Page page);
 }

@@ -44,7 +44,7 @@ public final class ReplicatedCell<V> implements ReplicatedCollection, Journal.Un
 
     @Override
     @SuppressWarnings("unchecked")
-    public void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue) {
+    public void undo(@Nullable Object key, @Nullable Object oldValue) {
         change((V) java.util.Objects.requireNonNull(oldValue));
     }
 

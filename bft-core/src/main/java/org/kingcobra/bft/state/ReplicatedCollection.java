@@ -1,7 +1,6 @@
 package org.kingcobra.bft.state;
 
 import java.util.List;
-import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page.PageList;
 
@@ -21,15 +20,7 @@ public interface ReplicatedCollection {
 
     /** One digest for the contents as they are now. Equal histories give equal digests. */
     default Digest root() {
-        return ownRoot().orElseGet(() -> digestOf(pages()));
-    }
-
-    /**
-     * The {@link #root} of a collection that computes its own, for example to prove single entries. Empty if the root
-     * follows from the pages.
-     */
-    default Optional<Digest> ownRoot() {
-        return Optional.empty();
+        return digestOf(pages());
     }
 
     /**

@@ -88,7 +88,7 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
 
     @Override
     @SuppressWarnings("unchecked")
-    public void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue) {
+    public void undo(@Nullable Object key, @Nullable Object oldValue) {
         K changedKey = (K) Objects.requireNonNull(key);
         if (oldValue == null) {
             entries.remove(changedKey);

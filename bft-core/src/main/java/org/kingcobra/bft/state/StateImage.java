@@ -64,7 +64,7 @@ public record StateImage(ByteString summary, List<Page> pages) {
     }
 
     /**
-     * The pages of each collection, by names such as "ledger/coins.state", for comparing states.
+     * The pages of each collection, by names such as "inventory/stock", for comparing states.
      *
      * @throws IllegalStateException if the summary does not decode
      */

@@ -25,6 +25,9 @@ import org.kingcobra.bft.model.Invariants;
  * returned.
  */
 public final class StateSpace {
+    /** The most collections of one space. It is far more than any service has, and few enough to hash cheaply. */
+    private static final int COLLECTIONS_MAX = 1_024;
+
     private final String name;
     private final Journal journal;
     private final TreeMap<String, ReplicatedCollection> collections = new TreeMap<>();
@@ -67,17 +70,11 @@ public final class StateSpace {
         return add(collection, new ReplicatedCell<>(collection, journal, values, initial));
     }
 
-    /** Declares a dense array of {@code long} values. */
-    public LongColumn longs(String collection) {
-        return add(collection, new LongColumn(collection, journal));
-    }
-
     /**
      * Declares a collection that the service implements itself. Its changes can be undone only if it implements
      * {@link Journal.Undoable}.
      *
-     * @throws IllegalArgumentException if the name is taken, or the space has {@link SpaceRoots#COLLECTIONS_MAX}
-     *     collections
+     * @throws IllegalArgumentException if the name is taken, or the space has 1,024 collections
      * @throws IllegalStateException after the mount's factory has returned
      */
     public <C extends ReplicatedCollection> C add(String collection, C contents) {
@@ -87,7 +84,7 @@ public final class StateSpace {
                 name,
                 collection);
         checkArgument(!collections.containsKey(collection), "%s already has a collection %s", name, collection);
-        checkArgument(collections.size() < SpaceRoots.COLLECTIONS_MAX, "%s has too many collections", name);
+        checkArgument(collections.size() < COLLECTIONS_MAX, "%s has too many collections", name);
         collections.put(collection, contents);
         isJournaled &= contents instanceof Journal.Undoable;
         return contents;
@@ -159,18 +156,18 @@ public final class StateSpace {
                 && contents.root().equals(initial.root());
     }
 
-    /** The root of each collection, by name. Changed pages are digested first. */
-    public SpaceRoots roots() {
-        return new SpaceRoots(rootByName());
-    }
-
-    /** One digest over the roots of all collections, by name. */
+    /** One digest over the roots of all collections, by name. Changed pages are digested first. */
     public Digest root() {
-        return SpaceRoots.rootOf(rootByName());
+        Digest.Hasher hasher = Digest.hasher();
+        inState()
+                .forEach((collection, contents) ->
+                        addRoot(hasher, ByteString.copyFromUtf8(collection), contents.root()));
+        return hasher.digest();
     }
 
-    private Map<String, Digest> rootByName() {
-        return Maps.transformValues(inState(), ReplicatedCollection::root);
+    /** Feeds the next collection into the root of its space. */
+    static void addRoot(Digest.Hasher space, ByteString collection, Digest root) {
+        space.addSized(collection).add(root);
     }
 
     /** For the executor: the collections of a class, in the order of their names. */
@@ -237,7 +234,7 @@ public final class StateSpace {
                     contents.readsOnDemand()
                             ? pages
                             : pages.stream().map(Page::inMemory).toList());
-        } catch (MalformedStateException | TileException e) {
+        } catch (MalformedStateException | LostPageException e) {
             throw e;
         } catch (Throwable e) {
             Invariants.stopUnlessCommon(e);

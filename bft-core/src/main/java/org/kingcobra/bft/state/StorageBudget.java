@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Usage;
@@ -24,40 +23,20 @@ public final class StorageBudget {
             LongSupplier capacityBytes,
             ToLongFunction<ClientId> heldBy) {}
 
-    private record Table(StateSpace space, String name, Supplier<Usage> usage) {}
-
     private final List<User> users = new ArrayList<>();
-    private final List<Table> tables = new ArrayList<>();
     private LongSupplier bytesMax = () -> Long.MAX_VALUE;
-    private LongSupplier heapBytes = () -> Long.MAX_VALUE;
     private Accounts accounts = Accounts.OF_KEYS;
 
     StorageBudget() {}
 
-    /** For the executor: reads the budget and the {@link #heapBytes} from replicated state, in which they can grow. */
-    public void follow(LongSupplier budget, LongSupplier heap) {
+    /** For the executor: reads the budget from replicated state, in which it can grow. */
+    public void follow(LongSupplier budget) {
         bytesMax = budget;
-        heapBytes = heap;
     }
 
     /** Fixes the budget, whatever the group's limit is. */
     public void limitTo(long bytes) {
         bytesMax = () -> bytes;
-    }
-
-    /** Fixes the {@link #heapBytes}, whatever the group's limit is. */
-    public void assumeHeap(long bytes) {
-        heapBytes = () -> bytes;
-    }
-
-    /** The heap that the budget assumes at each replica. It bounds the state that cannot lie on disk. */
-    public long heapBytes() {
-        return heapBytes.getAsLong();
-    }
-
-    /** Shows a table with a limit of its own in {@link #usage}, and so in the metrics. It takes nothing from this budget. */
-    public void report(StateSpace space, String suffix, Supplier<Usage> usage) {
-        tables.add(new Table(space, space.name() + suffix, usage));
     }
 
     /** For the executor: sets the accounts, before the first batch. */
@@ -129,7 +108,7 @@ public final class StorageBudget {
         return Math.max(bytesMax() - usedBytes(), bytesMax() / RESERVE_PARTS - ownBytes);
     }
 
-    /** The active parts, by their names. Only a {@link #report reported} capacity can exceed the budget. */
+    /** The active parts, by their names. No capacity exceeds the budget. */
     public SortedMap<String, Usage> usage() {
         SortedMap<String, Usage> usage = new TreeMap<>();
         users.stream()
@@ -137,9 +116,6 @@ public final class StorageBudget {
                 .forEach(user -> usage.put(
                         user.name,
                         new Usage(user.bytes.getAsLong(), Math.min(bytesMax(), user.capacityBytes.getAsLong()))));
-        tables.stream()
-                .filter(table -> table.space.isActive())
-                .forEach(table -> usage.put(table.name, table.usage.get()));
         return usage;
     }
 }

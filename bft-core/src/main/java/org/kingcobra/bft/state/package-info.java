@@ -3,8 +3,7 @@
  *
  * <p>Most applications should use {@link org.kingcobra.bft.service}, which is built on this package. If you implement
  * {@link org.kingcobra.bft.Service} directly, start with {@link StateSpace}. It creates collections such as
- * {@link ReplicatedMap}, {@link ReplicatedCell}, {@link LongColumn} and {@link MerkleLog}. A service must keep all its
- * state in these collections.
+ * {@link ReplicatedMap} and {@link ReplicatedCell}. A service must keep all its state in these collections.
  *
  * <p>A {@link Journal} records every change, so that a refused command can be rolled back. The state is divided into
  * {@link Page}s, so that a checkpoint hashes only the changed parts. {@link WorkMeter} limits the work of each command.

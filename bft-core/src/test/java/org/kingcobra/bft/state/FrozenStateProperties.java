@@ -3,10 +3,7 @@ package org.kingcobra.bft.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -24,27 +21,15 @@ class FrozenStateProperties {
     private static final class Contents {
         final Journal journal = new Journal(PAGE_BYTES);
         final StateSpace space = new StateSpace("space", journal);
-        final LongColumn longs = space.longs("longs");
-        final LongColumn others = space.longs("others");
         final ReplicatedMap<Long, String> map = space.map("map", Codec.LONG, Codec.STRING);
         final ReplicatedCell<Long> cell = space.cell("cell", Codec.LONG, 0L);
 
         void change(Random random) {
             int number = random.nextInt(200);
-            switch (random.nextInt(5)) {
-                case 0 -> longs.add(number);
-                case 1 -> others.grow(number % 20);
-                case 2 -> map.put((long) number, "x".repeat(random.nextInt(40)));
-                case 3 -> map.remove((long) number);
-                default -> {
-                    cell.set((long) number);
-                    if (others.size() > number) {
-                        others.set(number, random.nextInt());
-                    }
-                    if (longs.size() > number) {
-                        longs.set(number, random.nextInt());
-                    }
-                }
+            switch (random.nextInt(3)) {
+                case 0 -> map.put((long) number, "x".repeat(random.nextInt(40)));
+                case 1 -> map.remove((long) number);
+                default -> cell.set((long) number);
             }
         }
 
@@ -57,12 +42,6 @@ class FrozenStateProperties {
         /** Applies each change to a new state, in which nothing was digested before. */
         Contents rebuilt() {
             Contents other = new Contents();
-            for (int i = 0; i < longs.size(); i++) {
-                other.longs.add(longs.get(i));
-            }
-            for (int i = 0; i < others.size(); i++) {
-                other.others.add(others.get(i));
-            }
             new TreeMap<>(map.view()).descendingMap().forEach(other.map::put);
             other.cell.set(cell.get());
             return other;
@@ -104,77 +83,6 @@ class FrozenStateProperties {
             restored.space.restore(image.layout().get(0), image.pages().iterator());
             assertEquals(image, restored.freeze().image());
         }
-    }
-
-    @Example
-    void onlyPagesThatChangeAreCopied() {
-        Contents contents = new Contents();
-        contents.longs.grow(10_000);
-        StateImage image = contents.freeze().image();
-        assertEquals(0, copiedBytes(image));
-        contents.longs.set(0, 1);
-        contents.longs.set(1, 1);
-        contents.longs.set(9_999, 1);
-        assertEquals(2 * PAGE_BYTES, copiedBytes(image));
-    }
-
-    @Example
-    void aFewWritesToEveryPageCopyNone() {
-        LongColumn column = new LongColumn("test", new Journal());
-        column.grow(100 * LongColumn.PAGE_ELEMENTS);
-        List<Page> pages = column.pages();
-        for (int index = 0; index < column.size(); index += 1_000) {
-            column.set(index, 1);
-        }
-        assertTrue(pages.stream().mapToLong(Page::copiedBytes).sum() < Journal.PAGE_BYTES);
-    }
-
-    /** Pages are large enough here to keep overwritten values. They are first read many versions later. */
-    @Property(tries = 50)
-    @Tag("heavy")
-    void oldPagesOfColumnsStay(@ForAll long seed) {
-        Random random = new Random(seed);
-        Journal journal = new Journal(2_048);
-        LongColumn longs = new LongColumn("test", journal);
-        LongColumn others = new LongColumn("test", journal);
-        List<List<Page>> kept = new ArrayList<>();
-        List<ByteString> expected = new ArrayList<>();
-        for (int command = 0; command < 80; command++) {
-            longs.grow(1 + random.nextInt(40));
-            others.grow(longs.size() - others.size());
-            int[] indexes = random.ints(random.nextInt(1 << random.nextInt(8)), 0, longs.size())
-                    .toArray();
-            int[] pairs = Arrays.stream(indexes)
-                    .map(index -> index / 2)
-                    .filter(pair -> pair < longs.size() / 2)
-                    .toArray();
-            longs.setPairs(
-                    pairs,
-                    pairs.length,
-                    random.longs(pairs.length).toArray(),
-                    random.longs(pairs.length).toArray());
-            Arrays.stream(indexes).forEach(index -> others.set(index, random.nextInt()));
-            for (LongColumn column : List.of(longs, others)) {
-                ByteBuffer bytes = ByteBuffer.allocate(column.size() * Long.BYTES);
-                column.write(0, column.size(), bytes);
-                expected.add(ByteString.copyFrom(bytes));
-                kept.add(column.pages());
-            }
-            if (random.nextInt(4) == 0) {
-                journal.undoTo(0);
-            }
-            journal.commit();
-        }
-        for (int i = 0; i < kept.size(); i++) {
-            assertEquals(
-                    expected.get(i),
-                    ByteString.copyFrom(kept.get(i).stream().map(Page::bytes).toList()));
-            kept.get(i).forEach(page -> assertEquals(Digest.of(page.bytes()), page.digest()));
-        }
-    }
-
-    private static long copiedBytes(StateImage image) {
-        return image.pages().stream().mapToLong(Page::copiedBytes).sum();
     }
 
     /** Keys that were chosen to make one page grow still have different digests. */

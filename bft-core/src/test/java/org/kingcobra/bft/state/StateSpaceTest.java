@@ -8,12 +8,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.wire.CollectionRoot;
-import org.kingcobra.bft.internal.wire.SpaceRootsMessage;
 import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
@@ -21,12 +16,12 @@ import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 class StateSpaceTest {
     private final Journal journal = new Journal();
     private final StateSpace space = new StateSpace("space", journal);
-    private final LongColumn longs = space.longs("longs");
+    private final ReplicatedMap<Long, Long> longs = space.map("longs", Codec.LONG, Codec.LONG);
     private final ReplicatedCell<String> cell = space.cell("cell", Codec.STRING, "");
 
     @Test
     void aSnapshotMustHaveEveryCollectionOnceAndInOrder() throws MalformedStateException {
-        longs.add(1);
+        longs.put(0L, 1L);
         List<Page> pages = new ArrayList<>();
         SpaceSummary good = summary(pages);
         SpaceSummary twice =
@@ -83,7 +78,7 @@ class StateSpaceTest {
     @Test
     void everyCollectionIsPartOfTheRoot() {
         var empty = space.root();
-        longs.add(1);
+        longs.put(0L, 1L);
         var one = space.root();
         cell.set("x");
         assertNotEquals(empty, one);
@@ -93,50 +88,25 @@ class StateSpaceTest {
     }
 
     @Test
-    void theRootsOfAllCollectionsRecomputeToTheRootOfTheSpace() {
-        longs.add(1);
+    void aSnapshotHasTheRootOfItsSpace() throws MalformedStateException {
+        longs.put(0L, 1L);
         cell.set("x");
-        assertEquals(Set.of("longs", "cell"), space.roots().byCollection().keySet());
-        assertEquals(Optional.of(longs.root()), space.roots().of("longs"));
-        assertEquals(space.root(), space.roots().root());
+        assertEquals(space.root().bytes(), summary(new ArrayList<>()).getRoot());
     }
 
     @Test
     void noCollectionCanBeExchangedAddedLeftOutOrRenamed() {
-        longs.add(1);
-        Digest root = space.root();
-        Map<String, Digest> honest = space.roots().byCollection();
-        Map<String, Digest> exchanged = Map.of("longs", cell.root(), "cell", longs.root());
-        Map<String, Digest> renamed = Map.of("long", longs.root(), "cell", cell.root());
-        Map<String, Digest> leftOut = Map.of("longs", longs.root());
-        Map<String, Digest> added = new TreeMap<>(honest);
-        added.put("", Digest.ZERO);
-        for (Map<String, Digest> forged : List.of(exchanged, renamed, leftOut, added)) {
-            assertNotEquals(root, new SpaceRoots(forged).root());
-        }
+        Digest root = rootOf(Map.of("a", 1L, "b", 2L));
+        assertNotEquals(root, rootOf(Map.of("a", 2L, "b", 1L)));
+        assertNotEquals(root, rootOf(Map.of("a", 1L, "b", 2L, "", 0L)));
+        assertNotEquals(root, rootOf(Map.of("a", 1L)));
+        assertNotEquals(root, rootOf(Map.of("a", 1L, "c", 2L)));
     }
 
-    @Test
-    void rootsThatTravelledAreTheSame() throws MalformedStateException {
-        ByteString bytes = SpaceRoots.CODEC.encode(space.roots());
-        assertEquals(space.roots(), SpaceRoots.CODEC.decode(bytes));
-    }
-
-    @Test
-    void rootsOutOfOrderNamedTwiceOrCutShortAreMalformed() {
-        CollectionRoot a = CollectionRoot.newBuilder()
-                .setName("a")
-                .setRoot(Digest.ZERO.bytes())
-                .build();
-        CollectionRoot b = a.toBuilder().setName("b").build();
-        CollectionRoot cut = b.toBuilder().setRoot(ByteString.copyFromUtf8("x")).build();
-        for (List<CollectionRoot> forged : List.of(List.of(b, a), List.of(a, a), List.of(a, cut))) {
-            ByteString bytes = SpaceRootsMessage.newBuilder()
-                    .addAllCollections(forged)
-                    .build()
-                    .toByteString();
-            assertThrows(MalformedStateException.class, () -> SpaceRoots.CODEC.decode(bytes));
-        }
+    private static Digest rootOf(Map<String, Long> cells) {
+        StateSpace other = new StateSpace("space", new Journal());
+        cells.forEach((name, value) -> other.cell(name, Codec.LONG, value));
+        return other.root();
     }
 
     @Test
@@ -144,10 +114,10 @@ class StateSpaceTest {
         int mark = 0;
         for (int i = 0; i < 5_000; i++) {
             mark = i == 2 ? journal.mark() : mark;
-            longs.add(i);
+            longs.put((long) i, 1L);
             cell.set("value " + i);
         }
-        assertEquals(5_002, journal.mark()); // The column has one record before the mark, and one after it.
+        assertEquals(10_000, journal.mark());
         journal.undoTo(mark);
         assertEquals(2, longs.size());
         assertEquals("value 1", cell.get());

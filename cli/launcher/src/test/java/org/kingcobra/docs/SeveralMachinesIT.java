@@ -32,8 +32,8 @@ class SeveralMachinesIT {
             assertTrue(expect(0, folder, "status --config group/group.yaml --wait 120 --timeout-ms 60000")
                     .contains("4 of 4 ready; "));
             String client = "client --config group/group.yaml ";
-            assertTrue(expect(0, folder, client + "--as authority mint 100 alice 1")
-                    .contains("minted=100 to=alice coins=1-100"));
+            assertTrue(expect(0, folder, client + "--as authority mint 30 alice 10")
+                    .contains("minted=30 to=alice coins=1-3"));
             assertTrue(expect(0, folder, client + "--as alice send 30 bob").contains("sent=30 to=bob payment=2"));
             assertTrue(expect(0, folder, client + "trail 1").contains("holder=bob how=SENT"));
 

@@ -41,11 +41,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -132,8 +129,6 @@ final class FormatSamples {
                 new TransferMessage.AskChunk(2, 3),
                 new TransferMessage.FoundChunk(2, 3, TEXT),
                 new TransferMessage.Gone(2),
-                new TransferMessage.AskFile(BATCH.digest()),
-                new TransferMessage.FoundFile(BATCH.digest(), TEXT),
                 new TransferMessage.AskLinks(1),
                 new TransferMessage.FoundLinks(configurations()));
     }
@@ -181,15 +176,6 @@ final class FormatSamples {
         log.checkpoint(new RecoveryResult.Snapshot(CHECKPOINT, new StateImage(TEXT, List.of(Page.of(ENVELOPE)))));
         log.synced(log.beginSync());
         return storage;
-    }
-
-    /** Its top files are of two tiers. */
-    static StoredTiles tiles() {
-        Journal journal = new Journal(2_048);
-        MerkleLog log = MerkleLog.withTileFiles(journal);
-        IntStream.range(0, 24).forEach(block -> log.append(new byte[] {(byte) block}, 1));
-        log.commit();
-        return journal.tiles();
     }
 
     /** All standard services, with {@link #CLIENT} in every role. It checks no envelope's signature. */

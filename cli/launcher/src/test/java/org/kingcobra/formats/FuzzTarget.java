@@ -53,7 +53,6 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.time.EventNetText;
 import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.cli.CommandRun;
@@ -69,7 +68,6 @@ import org.kingcobra.mac.HyperLedgerText;
 import org.kingcobra.mac.JointTransaction;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Trail;
-import org.kingcobra.mac.TrailProof;
 import org.kingcobra.market.LegacyImport;
 import org.kingcobra.market.LegacyImport.LegacyMessage;
 import org.kingcobra.market.MessageHeader;
@@ -88,7 +86,6 @@ public enum FuzzTarget {
     STATE,
     /** One byte selects the kind of a frame to a client, and the rest is its payload. */
     LINK,
-    TILE,
     ENVELOPE,
     REPLY,
     EVIDENCE,
@@ -116,7 +113,6 @@ public enum FuzzTarget {
     private static final OfflineVerifier VERIFIER = new OfflineVerifier(FormatSamples.GENESIS, ANY_SIGNATURE);
     private static final TestStorage FOLDER = FormatSamples.folder(FormatVersion.NEWEST);
     private static final StateImage IMAGE = FormatSamples.state();
-    private static final StoredTiles FILES = FormatSamples.tiles();
 
     /** Jazzer calls this first, so that the timeout of an input does not include the loading of classes. */
     public static void fuzzerInitialize() {
@@ -165,7 +161,6 @@ public enum FuzzTarget {
                         bytes, LogRecordCodec::decode, entry -> LogRecordCodec.encode(entry, FormatVersion.NEWEST)));
             case LOG_FILES -> logFiles(bytes);
             case STATE -> state(selector(bytes), rest(bytes));
-            case TILE -> FILES.topFiles().stream().anyMatch(file -> any(FILES.children(file, bytes)));
             case ENVELOPE ->
                 any(
                         new EnvelopeCheck(FormatSamples.GENESIS.groupId(), ANY_SIGNATURE)
@@ -295,9 +290,8 @@ public enum FuzzTarget {
                 ContractEvidence.decode(bytes),
                 EquivocationProof.decode(bytes),
                 JointTransaction.decode(bytes).toOptional(),
-                TrailProof.decode(bytes).toOptional(),
                 DoubleSpend.decode(bytes).toOptional(),
-                Trail.decode(bytes).toOptional(),
+                RecordCodec.of(Trail.class).tryDecode(bytes),
                 PaymentSlip.decode(bytes).toOptional(),
                 CoinText.fromCurrency(bytes).toOptional(),
                 CoinText.fromTypedCurrency(bytes).toOptional());

@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Address;
-import org.kingcobra.bft.ClientFolder;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -34,7 +33,6 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.shop.Inventory;
 
@@ -126,18 +124,9 @@ class GoldenFormatsTest {
                 Snapshot.manifest(state, Snapshot.index(state.pages(), 1))
                         .digest()
                         .bytes());
-        StoredTiles tiles = FormatSamples.tiles();
-        tiles.topFiles()
-                .forEach(file -> add(
-                        "tile file of tier " + file.tier(),
-                        tiles.file(file.root()).orElseThrow()));
     }
 
     private void addFiles() throws IOException {
-        try (ClientFolder memory = ClientFolder.in(folder)) {
-            memory.append(FormatSamples.TEXT);
-        }
-        addFile("signed");
         GroupConfig.Rules rules = new GroupConfig.Rules(8, 16, 8_192, 1 << 26, 1 << 16, 400, 1 << 22, 5_120);
         Genesis genesis = new Genesis(
                 rules.commitIn(Digest.ZERO.bytes()),

@@ -35,7 +35,7 @@ import org.kingcobra.testing.LoopbackGroup;
 final class HistorySample {
     /** Each line has a key and a command. REQUEST stands for the newest request of the market. */
     private static final String TRADE = """
-            authority mint 500 alice 10
+            authority mint 500 alice 20
             authority mint 300 bob 100
             alice --id=once send 33 bob
             alice --id=once send 33 bob

@@ -22,7 +22,7 @@ class OtherMachinesTest {
 
     /** The interpreter gets a fixed workload, because the real signatures of a consortium would take it many minutes. */
     @ParameterizedTest
-    @CsvSource({"-Xint, 1, --workload=money", "-XX:+UseParallelGC, 10, --replicas=4"})
+    @CsvSource({"-Xint, 1, --workload=ledger", "-XX:+UseParallelGC, 10, --replicas=4"})
     void schedulesLeaveTheSameTracesInAnotherJavaMachine(String option, String schedules, String choice)
             throws Exception {
         List<String> command = List.of("sim", "run", "--schedules", schedules, "--hashes", "--seed", "49", choice);

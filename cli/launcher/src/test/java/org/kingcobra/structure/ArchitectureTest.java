@@ -78,7 +78,7 @@ class ArchitectureTest {
 
     /** The files under the pure log, and the thread that writes them. */
     private static final String REAL_FILES =
-            "FileStorage FileDescriptors ReplicaFolder TileFolder ReadOnlyStorage QuarantineFolder FileReaders";
+            "FileStorage FileDescriptors ReplicaFolder ReadOnlyStorage QuarantineFolder FileReaders";
 
     /** The packages that each package of bft-core may use beside {@code model}, {@code text} and {@code util}, by the last part of their names. */
     private static final String CORE_LAYERS = """
@@ -190,7 +190,7 @@ class ArchitectureTest {
 
     @Test
     void pureCodeOpensNoFileAndNoSocket() {
-        String foldersOfUsers = "KeyFiles Backups ClientFolder FolderLock GroupOptions GroupConfig ReplicaOptions "
+        String foldersOfUsers = "KeyFiles Backups FolderLock GroupOptions GroupConfig ReplicaOptions "
                 + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PartyDocumentText PartyCard Consent Consortium Succession";
         String simulatedParties =
                 "ConsortiumWorkload ConsortiumRun GroupDriver ScriptedGroup SimHistory HistoryChecks BackupChecks Recoveries ErasureChecks";
@@ -311,8 +311,7 @@ class ArchitectureTest {
     @CsvSource(delimiter = '|', textBlock = """
             mac.. market.. court.. fusion.. | bft.internal..
             market                          | court.. advice.. fusion.. market.typed market.internal
-            mac.ledger                       | mac mac.wire
-            bench.measure                    | bft.. sim.. mac.. cli.. bench.compare bench.peer bench.ledger
+            bench.measure                    | bft.. sim.. mac.. cli.. bench.compare bench.peer
             bench.*..                        | bench
             """)
     void packagesDoNotUseThoseAboveThem(String users, String used) {

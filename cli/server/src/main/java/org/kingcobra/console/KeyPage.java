@@ -9,10 +9,10 @@ import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.MemberRecord;
+import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
-import org.kingcobra.mac.LedgerQueries.HoldingsPage;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.Payment;
 
@@ -69,7 +69,7 @@ final class KeyPage {
         return new Section(
                 "payments",
                 "Payments",
-                "Newest first. Transfers of single coins appear only in each coin's audit trail.",
+                "Newest first. The ledger keeps payments for a limited time.",
                 Html.of(
                         "{}{}",
                         new MoneySection(names).payments(payments, Optional.of(key)),
@@ -77,18 +77,11 @@ final class KeyPage {
     }
 
     private Section coins(ClientId key) {
-        HoldingsPage page = client.call(new HoldingsOf(key, 1));
-        boolean isCut = page.coins().size() > MoneyPages.COINS_SHOWN || page.nextSerial() > 0;
+        List<Coin> coins = client.call(new HoldingsOf(key));
         return new Section(
                 "coins",
                 "Coins",
-                isCut ? "The first of the coins that it can spend." : "The coins that it can spend.",
-                page.coins().isEmpty() && !isCut
-                        ? Html.none("It has no free coin.")
-                        : Html.of(
-                                "<div class='chips'>{}</div>",
-                                page.coins().stream()
-                                        .limit(MoneyPages.COINS_SHOWN)
-                                        .map(coin -> MoneyPages.chip(coin.id(), coin.denomination()))));
+                "The coins that it can spend.",
+                coins.isEmpty() ? Html.none("It has no free coin.") : MoneyPages.chips(coins, 0));
     }
 }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerQueries.CoinState;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
@@ -16,11 +17,9 @@ import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
-import org.kingcobra.mac.ledger.HopKind;
 
 /** The pages of a payment and of a coin. */
 final class MoneyPages {
-    static final int COINS_SHOWN = 24;
     private static final int HOPS_SHOWN = 12;
 
     private final Client client;
@@ -39,11 +38,7 @@ final class MoneyPages {
                                 "{}<dl class='card'>{}</dl>",
                                 Html.heading(
                                         "Payment " + number,
-                                        Html.of(
-                                                payment.minted() ? "{} minted {} for {}" : "{} paid {} to {}",
-                                                names.of(payment.from()),
-                                                Html.number(payment.amount()),
-                                                names.of(payment.to())),
+                                        describe(payment),
                                         payment.time(),
                                         Html.age(payment.time(), now)),
                                 Stream.of(
@@ -75,84 +70,94 @@ final class MoneyPages {
                                 "<span class='dim'>Only payer and payee can read it. Start the console with <code>--as</code> and one of their keys.</span>"));
     }
 
+    private Html describe(Payment payment) {
+        Html payer = names.of(payment.from());
+        String amount = Html.number(payment.amount());
+        return switch (payment.kind()) {
+            case MINTED -> Html.of("{} minted {} for {}", payer, amount, names.of(payment.to()));
+            case SENT, PAID -> Html.of("{} paid {} to {}", payer, amount, names.of(payment.to()));
+            case CHANGED -> Html.of("{} got a coin of {} for its own coins", payer, amount);
+            case RETIRED -> Html.of("{} retired {}", payer, amount);
+        };
+    }
+
     private Section coinsOf(Payment payment) {
-        List<CoinId> ids =
-                client
-                        .call(new HopsAfter(payment.firstHop() - 1, Math.min(payment.coins(), COINS_SHOWN)))
-                        .hops()
-                        .stream()
-                        .map(hop -> new CoinId(hop.serial()))
-                        .toList();
+        List<Coin> paid = client.call(new HopsAfter(payment.number() - 1)).stream()
+                .filter(hop -> hop.payment().number() == payment.number())
+                .flatMap(hop -> hop.paid().stream())
+                .toList();
         return new Section(
                 "coins",
                 "Coins",
-                "The payment moved " + Html.count(payment.coins(), "coin") + "."
-                        + (payment.coins() > COINS_SHOWN ? " These are the first " + COINS_SHOWN + "." : ""),
-                Html.of(
-                        "<div class='chips'>{}</div>",
-                        Streams.zip(
-                                ids.stream(),
-                                client.call(new HoldersOf(ids)).stream(),
-                                (id, state) -> chip(id, state.denomination()))));
+                "The payee got " + Html.count(paid.size(), "coin") + ".",
+                chips(paid, payment.number()));
     }
 
-    static Html chip(CoinId coin, long value) {
-        return Html.of("<a href='/coin/{}'><b>{}</b><small>{}</small></a>", coin.serial(), Html.number(value), coin);
+    /** Links to the coins' trails, from a payment that gave them, or with 0 from the newest. */
+    static Html chips(List<Coin> coins, long fromPayment) {
+        return Html.of(
+                "<div class='chips'>{}</div>",
+                coins.stream()
+                        .map(coin -> Html.of(
+                                "<a href='/coin/{}{}'><b>{}</b><small>{}</small></a>",
+                                coin.serial(),
+                                fromPayment == 0 ? "" : "?before=" + fromPayment,
+                                Html.number(coin.value()),
+                                coin.id())));
     }
 
-    /** The trail begins at a hop, or with 0 at the newest. */
-    Optional<Detail> coin(CoinId coin, long fromHop) {
+    /** The trail begins at a payment, or with 0 at the newest. A reaped coin has no newest payment. */
+    Optional<Detail> coin(CoinId coin, long fromPayment) {
+        Optional<Section> trail =
+                Lookups.find(client, new TrailOf(coin, fromPayment)).map(page -> trail(page, fromPayment));
         return Lookups.find(client, new HoldersOf(List.of(coin)))
-                .flatMap(states -> Lookups.find(client, new TrailOf(coin, fromHop))
-                        .map(trail -> new Detail(
-                                "Coin " + coin.serial(),
-                                head(coin, states.get(0)),
-                                List.of(trail(coin, trail, fromHop)))));
+                .filter(states -> fromPayment == 0 || trail.isPresent())
+                .map(states -> new Detail(
+                        "Coin " + coin.serial(),
+                        head(coin, states.get(0)),
+                        trail.stream().toList()));
     }
 
     private Html head(CoinId coin, CoinState state) {
         return Html.heading(
                 "Coin " + coin.serial(),
-                Html.of(
-                        "Worth {}, {}",
-                        Html.number(state.denomination()),
-                        state.holder()
-                                .map(holder -> Html.of("held by {}", names.of(holder)))
-                                .orElse(Html.of("without a holder"))),
+                state.holder()
+                        .map(holder ->
+                                Html.of("Worth {}, held by {}", Html.number(state.denomination()), names.of(holder)))
+                        .orElse(Html.of("Split, merged or retired")),
                 Html.of("<span class='badge'>{}</span>", Html.words(state.condition())),
-                Html.count(state.hop(), "hop") + " since its issue");
+                state.holder().isPresent()
+                        ? Html.count(state.hop(), "hop") + " since its issue"
+                        : "each payment that gave it links to its trail");
     }
 
-    private Section trail(CoinId coin, Trail trail, long fromHop) {
-        List<List<Object>> rows = trail.steps().stream()
-                .map(step -> List.<Object>of(
-                        Html.number(step.facts().position()),
-                        describe(step.facts().kind()),
-                        names.of(step.holder()),
-                        Html.number(step.facts().sequence())))
+    private Section trail(Trail trail, long fromPayment) {
+        List<List<Object>> rows = Streams.zip(
+                        trail.hops().stream(),
+                        trail.holders().stream(),
+                        (hop, holder) -> List.<Object>of(
+                                names.link(
+                                        "/payment/" + hop.payment().number(),
+                                        "#" + hop.payment().number()),
+                                describe(hop.payment()),
+                                names.of(holder),
+                                Html.number(hop.sequence())))
                 .toList();
         return new Section(
                 "trail",
                 "Trail",
-                "Each holder of the coin, newest first.",
+                "Each holder of the coin" + (fromPayment == 0 ? "" : " up to payment " + fromPayment)
+                        + ", newest first. Before its issue, the trail follows the largest coin that it was made from."
+                        + (trail.isTruncated() ? " Older payments have left the ledger's state." : ""),
                 Html.of(
                         "{}{}",
                         Html.folded(
                                 "trail-more",
                                 rows,
                                 HOPS_SHOWN,
-                                some -> Html.table(List.of("Hop", "Event", "Holder", "Batch"), some)),
-                        Html.pager("/coin/" + coin.serial(), fromHop, trail.nextHop())));
-    }
-
-    private static String describe(HopKind kind) {
-        return switch (kind) {
-            case MINTED, TRANSFERRED -> Html.words(kind);
-            case SENT -> "paid";
-            case PAID -> "paid through a service";
-            case RELEASED -> "released from escrow";
-            case EXCHANGED -> "handed in for change";
-            case CHANGED -> "issued as change";
-        };
+                                some -> Html.table(List.of("Payment", "Event", "Holder", "Batch"), some)),
+                        trail.next()
+                                .filter(next -> !trail.isTruncated())
+                                .map(next -> Html.pager("/coin/" + next.coin().serial(), 0, next.payment()))));
     }
 }

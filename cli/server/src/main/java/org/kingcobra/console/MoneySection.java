@@ -65,14 +65,19 @@ final class MoneySection {
                                                 .filter(text -> !text.isEmpty())
                                                 .map(text -> Html.of("<small>{}</small>", Html.quoted(text)))),
                                 Html.of(
-                                        payment.minted() ? "{} <small>new coins</small>" : "{}",
+                                        switch (payment.kind()) {
+                                            case MINTED -> "{} <small>new coins</small>";
+                                            case CHANGED -> "{} <small>change</small>";
+                                            case RETIRED -> "{} <small>retired</small>";
+                                            case SENT, PAID -> "{}";
+                                        },
                                         names.of(payment.from())),
                                 names.of(payment.to()),
                                 Html.of(
                                         "{}{}",
-                                        account.filter(key -> payment.minted()
-                                                        || !payment.from().equals(payment.to()))
-                                                .map(key -> key.equals(payment.to()) ? "+" : "−"),
+                                        account.map(payment::effectOn)
+                                                .filter(effect -> effect != 0)
+                                                .map(effect -> effect > 0 ? "+" : "−"),
                                         Html.number(payment.amount())))));
     }
 }

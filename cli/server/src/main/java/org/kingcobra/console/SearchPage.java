@@ -83,8 +83,12 @@ final class SearchPage {
             case "coin" ->
                 Lookups.find(client, new HoldersOf(List.of(new CoinId(number))))
                         .map(states -> states.get(0))
-                        .map(coin -> Html.of(
-                                "worth {}, {}", Html.number(coin.denomination()), Html.words(coin.condition())));
+                        .map(coin -> coin.holder().isEmpty()
+                                ? Html.of("split, merged or retired")
+                                : Html.of(
+                                        "worth {}, {}",
+                                        Html.number(coin.denomination()),
+                                        Html.words(coin.condition())));
             default ->
                 Lookups.find(client, new LookUpCase(number))
                         .map(open -> charge(

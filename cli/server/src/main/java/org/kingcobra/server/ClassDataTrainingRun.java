@@ -42,7 +42,15 @@ final class ClassDataTrainingRun {
         Thread peer = start(peerCommand);
         try {
             run("status", config, "--wait", WAIT_SECONDS);
-            run("client", config, "--timeout", WAIT_SECONDS, "--as=alice", "call", "mac.Reap", "{}");
+            run(
+                    "client",
+                    config,
+                    "--timeout",
+                    WAIT_SECONDS,
+                    "--as=authority",
+                    "call",
+                    "mac.MintAmount",
+                    "{\"amount\":1,\"receiver\":\"alice\"}");
             stop(peer);
             peer = start(peerCommand);
             run("status", config, "--wait", WAIT_SECONDS);

@@ -123,7 +123,7 @@ class ArchiveIT {
                 .start();
         try {
             assertEquals(
-                    "minted=3 to=alice coins=1-2\n",
+                    "minted=3 to=alice coins=1\n",
                     Programs.run(0, kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));
             String scraped = get("http://" + hosts.get(1) + "/metrics");
             assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
@@ -156,9 +156,9 @@ class ArchiveIT {
 
     /** Java shares no classes if its modules are limited, so this command has them all. */
     private void checkClassData() throws IOException, InterruptedException {
-        ProcessBuilder call = kingcobra("client --config group.yaml --timeout 120 --as alice call mac.Reap {}");
+        ProcessBuilder call = kingcobra("client --config group.yaml --timeout 120 --as alice send 1 alice");
         call.environment().put("KINGCOBRA_JAVA_OPTIONS", "-Xlog:class+load:file=loaded");
-        assertEquals("0\n", Programs.run(0, call));
+        assertEquals("sent=1 to=alice payment=2\n", Programs.run(0, call));
         checkShared("loaded", "ClientCommand", "SslHandler", "BouncyCastleProvider");
     }
 

@@ -20,7 +20,6 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -210,7 +209,7 @@ public final class Cloud implements AutoCloseable {
                 && DoubleSpend.decode(proof.evidence())
                         .match(
                                 evidence -> evidence.accused().equals(verdict.accused())
-                                        && evidence.reasonAgainst(reader().groupId(), Ed25519.fastest())
+                                        && evidence.reasonAgainst(reader().groupId())
                                                 .isEmpty(),
                                 reason -> false);
     }

@@ -76,7 +76,7 @@ final class MarketAct {
         long ordersEach = (long) population.rounds() * (selling.size() / honestBuyers.size() + 3);
         ParticipantKeys.allDone(
                 honestBuyers,
-                buyer -> participants.mint(MoneyAct.BOND, 1 + (int) (ordersEach * PRICE / MoneyAct.BOND), buyer));
+                buyer -> participants.mint(MoneyAct.BOND * (1 + ordersEach * PRICE / MoneyAct.BOND), 1, buyer));
         TypeTerms terms = TypeTerms.NONE.withDisputeWindowMicros(TimeUnit.MICROSECONDS.convert(DISPUTE_WINDOW));
         participants.client(ParticipantKeys.AUTHORITY).call(new DefineType(TYPE, NAME, Optional.empty(), terms));
         ParticipantKeys.allDone(

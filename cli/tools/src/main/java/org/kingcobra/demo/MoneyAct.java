@@ -44,7 +44,7 @@ final class MoneyAct {
                 population.members().stream()
                         .filter(member -> population.conduct(member) != MemberBehavior.DOUBLE_SPENDER)
                         .toList(),
-                member -> participants.mint(BOND, 2 + (int) (fees / BOND), member));
+                member -> participants.mint(BOND * (2 + fees / BOND), 1, member));
         ParticipantKeys.allDone(
                 population.members(), member -> participants.client(member).submit(new Join(member)));
     }
@@ -69,8 +69,7 @@ final class MoneyAct {
         PaymentSlip slip = PaymentSlip.sign(
                 participants.client(spender).groupId(),
                 participants.identity(spender),
-                0,
-                List.of(new Spend(coins.get(0).id(), coins.get(0).hop(), participants.id(victim))),
+                new Spend(coins.get(0).id(), coins.get(0).hop(), participants.id(victim)),
                 ServiceHost.epochMicros(Duration.ofHours(1)));
         MacTransaction flight = purse.transaction();
         coins.forEach(coin -> flight.pay(coin, participants.id("second key of " + spender)));

@@ -12,9 +12,8 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.MacClient;
 
 /** The keys and clients of all participants, by name. One thread uses it. */
@@ -62,12 +61,10 @@ final class ParticipantKeys {
         return clients.computeIfAbsent(name, unused -> host.clients().apply(identity(name)));
     }
 
-    /** The authority is also the mint. It answers with the first of the new coins. */
-    CompletableFuture<Answer<CoinId>> mint(long denomination, int count, String receiver) {
+    /** The authority is also the mint. */
+    CompletableFuture<Answer<Minted>> mint(long denomination, int count, String receiver) {
         minted.merge(receiver, denomination * count, Long::sum);
-        return client(AUTHORITY)
-                .submit(new Mint(denomination, count, id(receiver)))
-                .thenApply(answer -> answer.map(LedgerCommands.Minted::first));
+        return client(AUTHORITY).submit(new Mint(denomination, count, id(receiver)));
     }
 
     /** The value that was minted for a participant. */

@@ -27,7 +27,7 @@ class CloudInvariantsTest {
     private final List<String> audit = new ArrayList<>();
     private final List<String> unverified = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
-    private Supply supply = new Supply(100, 30, 20, 10, 0, 0);
+    private Supply supply = new Supply(100, 30, 20, 10, 0);
     private long unpaid;
     private long rivalLoss = 5;
 
@@ -65,7 +65,7 @@ class CloudInvariantsTest {
 
     @Test
     void aLostCoinIsNoticed() {
-        supply = new Supply(100, 30, 20, 0, 0, 0);
+        supply = new Supply(100, 30, 20, 0, 0);
         assertBroken("coin-conservation");
     }
 

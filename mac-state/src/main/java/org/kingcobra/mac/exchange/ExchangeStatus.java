@@ -8,8 +8,6 @@ public enum ExchangeStatus {
     ONLY_THE_AUTHORITY_LISTS,
     /** Choose another symbol. */
     STOCK_ALREADY_LISTED,
-    /** The ledger has no coins of this value. */
-    TICK_IS_NO_DENOMINATION,
     /** The exchange has {@link StockExchange#STOCKS_MAX} stocks. */
     TOO_MANY_STOCKS,
     /** No stock has this symbol. */

@@ -12,7 +12,7 @@ import org.kingcobra.mac.exchange.CapitalisationIndex.Constituent;
  *
  * @param symbol 1 to 16 capital letters or digits
  * @param issuer gets all shares at the listing
- * @param tick the unit of its prices, which is a denomination
+ * @param tick the unit of its prices, in the ledger's unit of value
  * @param price in ticks: that of the last trade, or else of the listing
  */
 public record Stock(String symbol, ClientId issuer, long shares, long tick, long price) {

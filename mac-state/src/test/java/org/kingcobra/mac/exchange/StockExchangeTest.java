@@ -10,7 +10,6 @@ import static org.kingcobra.mac.exchange.LimitOrder.Validity.IMMEDIATE_OR_CANCEL
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +25,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
@@ -39,10 +36,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Rational;
-import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
@@ -51,7 +46,6 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
-import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.exchange.ExchangeRequests.CancelOrder;
 import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
@@ -91,15 +85,12 @@ class StockExchangeTest {
         assertEquals(status.name(), answer.join().status().name());
     }
 
-    private List<CoinId> mint(Identity sender, long denomination, int count) {
-        long first = done(replica.client(ISSUER).submit(new Mint(denomination, count, sender.id())))
-                .first()
-                .serial();
-        return LongStream.range(first, first + count).mapToObj(CoinId::new).toList();
+    private void mint(Identity receiver, long amount) {
+        as(ISSUER).call(new LedgerCommands.MintAmount(amount, receiver.id()));
     }
 
     private CompletableFuture<Answer<Placement>> buy(Identity sender, int price, int quantity) {
-        mint(sender, 5, price * quantity);
+        mint(sender, 5L * price * quantity);
         return as(sender).submit(new PlaceOrder("KC", Side.BUY, price, quantity, GOOD_TILL_CANCELLED));
     }
 
@@ -149,30 +140,6 @@ class StockExchangeTest {
     }
 
     @Test
-    void aTransferThatRunsOutOfWorkLeavesNothingForTheNextBid() {
-        open(9, 9);
-        mint(BOB, 5, 1);
-        List<CoinId> coins = mint(ANN, 1, 300);
-        List<Spend> spends = new ArrayList<>();
-        // With this many receivers, some are credited before the payer is debited.
-        for (CoinId coin : coins.subList(1, coins.size())) {
-            spends.add(new Spend(
-                    coin,
-                    0,
-                    new ClientId(Digest.of(Codec.LONG.encode(coin.serial())).bytes())));
-        }
-        for (int hop = 0; hop < 200; hop++) {
-            spends.add(new Spend(coins.get(0), hop, ANN.id()));
-        }
-        spends.addAll(Collections.nCopies(3_000, new Spend(coins.get(0), 0, ANN.id())));
-
-        assertTrue(replica.execute(ANN, Ledger.TAG, LedgerCommands.transferBatch(spends))
-                .is(CoreStatus.TOO_MUCH_WORK));
-        assertTrue(done(as(BOB).submit(new PlaceOrder("KC", Side.BUY, 1, 1, GOOD_TILL_CANCELLED)))
-                .rests());
-    }
-
-    @Test
     void randomTradingFollowsThePlainBookAndConservesSharesAndMoneyAcrossARestore() {
         open(99, 99);
         Random random = new Random(1);
@@ -217,32 +184,10 @@ class StockExchangeTest {
     }
 
     @Test
-    void tradesSettleWhileTheTableOfEscrowsIsFull() {
-        LedgerConfiguration twoPlaces = new LedgerConfiguration(
-                ISSUER.id(), 1_000_000, List.of(5L, 5_000L), new LedgerConfiguration.Budget(250, 1_000, 2, 9_000));
-        replica = ServiceHarness.with(Ledger.mount(twoPlaces), StockExchange.mount(ISSUER.id()));
-        replica.advanceTo(START_MICROS);
-        done(as(ISSUER).submit(new ListStock(STOCK)));
-        done(buy(ANN, 2, 10));
-        mint(ISSUER, 5_000, 1);
-        done(sell(ISSUER, 4, 10));
-        refused(LedgerStatus.TOO_MANY_ESCROWS, buy(BOB, 1, 1));
-
-        assertEquals(1, done(buy(BOB, 4, 1)).fills().size());
-        assertEquals(1, done(sell(ISSUER, 2, 3)).fills().size());
-        assertEquals(
-                7, done(as(ANN).submit(new OrdersOf("KC", Side.BUY, 0))).get(0).quantity());
-        assertEquals(7 * 2 * 5, ledger().supply().escrowed());
-        assertEquals(5_000 + 4 * 5 + 3 * 2 * 5, ledger().balance(ISSUER.id()));
-    }
-
-    @Test
     void onlyValidListingsOfTheAuthorityCount() {
         refused(ExchangeStatus.ONLY_THE_AUTHORITY_LISTS, as(ANN).submit(new ListStock(STOCK)));
         refused(ExchangeStatus.STOCK_UNKNOWN, sell(ISSUER, 1, 1));
-        refused(
-                ExchangeStatus.TICK_IS_NO_DENOMINATION,
-                as(ISSUER).submit(new ListStock(new Stock("X", ANN.id(), 1, 3, 1))));
+
         done(as(ISSUER).submit(new ListStock(STOCK)));
         refused(ExchangeStatus.STOCK_ALREADY_LISTED, as(ISSUER).submit(new ListStock(STOCK)));
         refused(ExchangeStatus.EXCHANGE_HAS_NO_TIME_YET, sell(ISSUER, 1, 1));
@@ -257,7 +202,7 @@ class StockExchangeTest {
     void anUnbackedOrderChangesNothing() {
         open(9, 9);
         askOneShareOften(2);
-        mint(ANN, 5, 1);
+        mint(ANN, 5);
         Digest before = replica.stateRoots().get(StockExchange.NAME);
         refused(
                 LedgerStatus.INSUFFICIENT_FUNDS,
@@ -279,7 +224,7 @@ class StockExchangeTest {
     void onlyItsOwnersCancellationFreesTheCoinsOfABid() {
         open(9, 9);
         long id = done(buy(ANN, 2, 3)).order().id();
-        Money.Release release = new Money.Release(new EscrowId(StockExchange.TAG, Codec.LONG.encode(id)));
+        Money.Release release = new Money.Release(new EscrowId(StockExchange.TAG, 1));
         assertTrue(replica.execute(ANN, release).is(LedgerStatus.HELD_BY_A_SERVICE));
         refused(ExchangeStatus.ORDER_UNKNOWN, as(BOB).submit(new CancelOrder(id)));
         assertEquals(0, ledger().balance(ANN.id()));
@@ -319,20 +264,12 @@ class StockExchangeTest {
                     .forEach(Reply::orThrow);
         }
         replica.advanceTo(START_MICROS + 1_000);
-        mint(ANN, 5, 1);
+        mint(ANN, 5);
         assertFalse(done(as(ANN).submit(new OrdersOf("MANY", Side.SELL, 0))).isEmpty());
         assertEquals(
                 List.of(),
                 done(as(ANN).submit(new PlaceOrder("MANY", Side.BUY, 1, 1, IMMEDIATE_OR_CANCEL)))
                         .fills());
-    }
-
-    @Test
-    void theLargestBidsFitTheWorkBudget() {
-        open(9, 9);
-        done(buy(ANN, 4_095, 1));
-        done(buy(ANN, 2_048, 2));
-        assertEquals(0, done(sell(ISSUER, 1, 2)).remainder());
     }
 
     @Test
@@ -366,7 +303,7 @@ class StockExchangeTest {
     @Test
     void oneLargeCoinBacksABidAndItsTradesAreRetained() throws InterruptedException {
         open(9, 9);
-        mint(ANN, 500, 1);
+        mint(ANN, 500);
         done(as(ANN).submit(new PlaceOrder("KC", Side.BUY, 2, 10, GOOD_TILL_CANCELLED)));
         Placement trade = done(sell(ISSUER, 2, 3));
         assertEquals(

@@ -179,9 +179,9 @@ public sealed interface SimEvent {
      * One replica at the end of a run.
      *
      * @param executor its executor; empty if the replica is down
-     * @param hasTiles whether its old blocks can be read; a replica fetches them after a state transfer
+     * @param hasAllPages whether its whole state can be read; a replica fetches lost pages from its peers
      */
-    record ReplicaState(int replicaId, Optional<BatchExecutor> executor, boolean hasTiles) {}
+    record ReplicaState(int replicaId, Optional<BatchExecutor> executor, boolean hasAllPages) {}
 
     /** An operation that a client has awaited since {@code sinceMicros}. */
     record Unanswered(int node, long operation, long sinceMicros) {}

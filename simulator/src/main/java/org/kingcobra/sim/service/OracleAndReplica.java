@@ -130,7 +130,6 @@ final class OracleAndReplica {
 
     void restart() {
         BatchExecutor next = start();
-        next.tiles().keepIn(replica().tiles().store());
         try {
             next.restore(replica().snapshot().copy());
             replica = next;

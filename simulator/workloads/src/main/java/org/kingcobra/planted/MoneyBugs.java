@@ -6,17 +6,98 @@ import java.util.List;
 
 /** Bugs with which one party robs or blocks another in the ledger or the market. */
 final class MoneyBugs {
+    private static final String MAC = "org.kingcobra.mac.";
+
     private MoneyBugs() {}
 
-    static List<PlantedBug> all() {
+    static List<PlantedBug> payments() {
         return List.of(
                 bug(
-                        "rolls-stay-pinned",
-                        "one cent in each roll keeps the table of coins full",
+                        "spent-coin-survives",
+                        "a coin that was split or merged is not reaped",
+                        new Edit(MAC + "CoinBook", "coins.remove(coin.serial())", "coins.get(coin.serial())")),
+                bug(
+                        "coin-moves-without-its-owner",
+                        "any client that names a coin may give it away",
                         new Edit(
-                                "org.kingcobra.mac.CoinIndex",
-                                "return change.emptyRoll(",
-                                "return false && change.emptyRoll(")),
+                                MAC + "CoinBook",
+                                "if (!held.holder.equals(holder)) {",
+                                "if (!accounts.contains(holder)) {")),
+                bug(
+                        "dust-piles-up",
+                        "only the sender's coins are merged, so gifts make a payment as costly as an opponent likes",
+                        new Edit(
+                                MAC + "CoinBook",
+                                "if (free.size() > allowed) {",
+                                "if (free.size() > allowed && holder.equals(call.client())) {")),
+                bug(
+                        "payout-pays-what-it-has",
+                        "a payout above the balance succeeds, and pays less",
+                        new Edit(
+                                MAC + "PaymentCommands",
+                                "payout.reference()), payout.amount(),",
+                                "payout.reference()), Math.min(payout.amount(), coins.account(ownAccount(call)).free()),")),
+                bug(
+                        "quota-refuses-a-settlement",
+                        "a full storage quota refuses payments, releases and refunds",
+                        new Edit(
+                                MAC + "CoinBook",
+                                "return call.withoutQuota(() -> {",
+                                "return Optional.<R>empty().orElseGet(() -> {")),
+                bug(
+                        "service-payment-accuses",
+                        "a service's payment counts as a double spend of its payer",
+                        new Edit(
+                                MAC + "HopLog",
+                                "hop.payment().kind() == Kind.SENT",
+                                "hop.payment().kind() != Kind.CHANGED")));
+    }
+
+    static List<PlantedBug> escrows() {
+        return List.of(
+                bug(
+                        "ended-escrow-stays-on-the-agenda",
+                        "an escrow that was released or refunded is due all the same",
+                        new Edit(MAC + "EscrowBook", "call.cancel(escrow.deadline);", "")),
+                bug(
+                        "escrow-ends-one-reading-late",
+                        "an escrow is refunded after its deadline, not at it",
+                        new Edit(
+                                MAC + "EscrowBook",
+                                "call.now().plus(hold.timeout())",
+                                "call.now().plus(hold.timeout()).plusNanos(1_000)")),
+                bug(
+                        "unknown-escrow-refunded",
+                        "the refund of an escrow that never existed succeeds",
+                        new Edit(MAC + "EscrowBook", "&& hasExisted(id)", "")),
+                bug(
+                        "fee-of-zero-blocks-a-settlement",
+                        "a partial release refuses the amount 0",
+                        new Edit(MAC + "EscrowBook", "part.amount() >= 0", "part.amount() > 0")));
+    }
+
+    static List<PlantedBug> statements() {
+        return List.of(
+                bug(
+                        "late-bill-backdated",
+                        "the payment of a late timer has its due time, so a period that has ended changes",
+                        new Edit(MAC + "HopLog", "call.now().plus(call.lateness())", "call.now()")),
+                bug(
+                        "flood-erases-other-payments",
+                        "a sender without room displaces any sender's payments",
+                        new Edit(MAC + "HopLog", "bySender.withPrefix(call.quotaAccount())", "bySender")),
+                bug(
+                        "statement-hides-a-gap",
+                        "a statement does not report the forgotten lines before its last one",
+                        new Edit(MAC + "StatementBook", "hasGap |= !line.previous.precedes(last, from);", "")),
+                bug(
+                        "period-misses-its-first-moment",
+                        "statements and past balances count a payment at the given time as earlier",
+                        new Edit(MAC + "HopLog", "payment.time().isBefore(time)", "!payment.time().isAfter(time)")));
+    }
+
+    static List<PlantedBug> parties() {
+        return List.of(
                 bug(
                         "each-silent-seller-gets-a-try",
                         "the market counts tries and setbacks by key instead of by party",
@@ -28,7 +109,7 @@ final class MoneyBugs {
                         "rival-collects",
                         "any party collects the coins of a revoked key",
                         new Edit(
-                                "org.kingcobra.mac.PaymentCommands",
+                                MAC + "PaymentCommands",
                                 "call.parties().getOrDefault(party, ClientId.AUTHORITY).equals(call.client())",
                                 "call.parties().containsValue(call.client()) || !call.parties().containsKey(party)")),
                 bug(

@@ -31,7 +31,10 @@ public final class PlantedBugs {
             .addAll(ServiceBugs.services())
             .addAll(ServiceBugs.deadlines())
             .addAll(ServiceBugs.cases())
-            .addAll(MoneyBugs.all())
+            .addAll(MoneyBugs.payments())
+            .addAll(MoneyBugs.escrows())
+            .addAll(MoneyBugs.statements())
+            .addAll(MoneyBugs.parties())
             .addAll(ServiceBugs.verdicts())
             .build();
 

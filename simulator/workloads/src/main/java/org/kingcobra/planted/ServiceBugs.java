@@ -180,24 +180,6 @@ final class ServiceBugs {
     static List<PlantedBug> services() {
         return List.of(
                 bug(
-                        "live-coin-reaped",
-                        "the reaper mistakes a position in its list for a serial number",
-                        new Edit(
-                                "org.kingcobra.mac.CoinReaper",
-                                "long coin = waiting.get((int) (end % WAITING_MAX));",
-                                "long coin = end + 1;"),
-                        new Edit(
-                                "org.kingcobra.mac.internal.ledger.Coins",
-                                "isRetired(serial) && !isReaped(serial)",
-                                "!isReaped(serial)")),
-                bug(
-                        "coin-moves-without-its-owner",
-                        "any client that names a coin's newest hop may give it away",
-                        new Edit(
-                                "org.kingcobra.mac.TransferRule",
-                                "if (state.coins.holder(coin) != signer) {",
-                                "if (signer == 0) {")),
-                bug(
                         "one-sensor-too-few-agrees",
                         "a point is fused although only faulty readings may cover it",
                         new Edit(
@@ -220,28 +202,6 @@ final class ServiceBugs {
     /** Bugs in the services' deadlines and escrows. */
     static List<PlantedBug> deadlines() {
         return List.of(
-                bug(
-                        "ended-escrow-stays-on-the-agenda",
-                        "an escrow that was released or refunded is due all the same",
-                        new Edit(
-                                "org.kingcobra.mac.Escrows",
-                                "deadlines.remove(new Due(escrow.deadlineMicros(), id));",
-                                "")),
-                bug(
-                        "escrow-ends-one-reading-late",
-                        "an escrow is refunded after its deadline, not at it",
-                        new Edit(
-                                "org.kingcobra.mac.Escrows",
-                                "due.deadlineMicros <= nowMicros",
-                                "due.deadlineMicros < nowMicros")),
-                bug(
-                        "escrow-goes-to-its-payee-at-the-deadline",
-                        "coins that nobody has released go to the payee",
-                        new Edit(
-                                "org.kingcobra.mac.EscrowCommands",
-                                "long value = escrows.refund(id, escrow);",
-                                "long value = atDeadline ? escrows.release(id, escrow, new Stamp(0, 0))"
-                                        + " : escrows.refund(id, escrow);")),
                 bug(
                         "queue-place-not-given-back",
                         "an acknowledged item still counts against its queue's capacity",
@@ -352,7 +312,7 @@ final class ServiceBugs {
                 bug(
                         "victim-convicted",
                         "the proof of a double spend convicts the receiver of the slip",
-                        new Edit(COURT + "CourtService", "attempt.spender(),", "attempt.receiver(),")));
+                        new Edit(COURT + "CourtService", "proof.accused(),", "promised.receiver(),")));
     }
 
     private static Edit in(String type, String shipped, String planted) {

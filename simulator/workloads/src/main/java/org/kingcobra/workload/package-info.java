@@ -1,7 +1,7 @@
 /**
  * Simulation workloads that test the ledger and sensor fusion under faults.
  *
- * <p>Start reading at {@link MoneyWorkload}, which checks that money is never duplicated or lost.
+ * <p>Start reading at {@link org.kingcobra.workload.ledger.LedgerWorkload}, which checks that money is never duplicated or lost.
  * {@link SensorWorkload} checks that faulty sensors cannot corrupt a fused result. Both build on
  * {@link org.kingcobra.sim.workload} and {@link org.kingcobra.sim.check}.
  *

@@ -88,13 +88,6 @@ class ConsortiumWorkloadTest {
                 report::toString);
     }
 
-    /** The backup of this schedule has more tile files than all replicas serve in one second. */
-    @Test
-    @Tag("full")
-    void aBackupWaitsUntilIdleReplicasRenewTheirQuotas() {
-        assertEquals(List.of(), Simulation.run(scenarioOf(5934766354773991916L)).violations());
-    }
-
     @Test
     @Tag("full")
     void aShortRunWithAnEquivocatorReplaysExactlyAlthoughItUsesRealFiles() {

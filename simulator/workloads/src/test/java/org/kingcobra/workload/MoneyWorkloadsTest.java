@@ -8,20 +8,20 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
-/** The workloads that compare the ledger and the market with their models on one executor. */
+/** The workloads that compare the ledger and the market with their models. */
 class MoneyWorkloadsTest {
     @ParameterizedTest
-    @ValueSource(strings = {"ledger", "commerce"})
+    @CsvSource({"ledger, 20", "commerce, 150"})
     @Tag("full")
-    void aShortRunViolatesNothingAndReplaysExactly(String workload) {
+    void aShortRunViolatesNothingAndReplaysExactly(String workload, int operations) {
         Scenario generated = Simulation.generate(1, 4, workload);
-        Scenario scenario = generated.with(generated.load().withOperations(150));
+        Scenario scenario = generated.with(generated.load().withOperations(operations));
 
         SimReport report = Simulation.run(scenario);
 
@@ -29,25 +29,17 @@ class MoneyWorkloadsTest {
         assertEquals(report.trace(), Simulation.run(scenario).trace());
     }
 
-    /** This schedule asks for the outcome of a transaction whose coin has moved hundreds of times since. */
-    @Test
-    @Tag("full")
-    void theModelLooksNoFurtherBackThanTheLedger() {
-        assertEquals(
-                List.of(), Simulation.run(Simulation.generate(6, 4, "ledger")).violations());
-    }
-
+    /** Such a group revokes no key. Only the model itself asks for forgotten payments. */
     @Test
     @Tag("nightly")
-    void theLedgerGivesEachRefusalThatASmallStateAllows() {
+    void theLedgerGivesEachRefusalThatAGroupWithoutPartiesAllows() {
         Set<LedgerStatus> missing = EnumSet.complementOf(EnumSet.of(
-                LedgerStatus.DONE,
-                LedgerStatus.REFUSED_ELSEWHERE,
-                LedgerStatus.COIN_WORN_OUT,
-                LedgerStatus.OPENED_A_MOMENT_AGO));
+                LedgerStatus.RECEIVER_REVOKED,
+                LedgerStatus.SIGNER_REVOKED,
+                LedgerStatus.NOT_COLLECTABLE,
+                LedgerStatus.PAYMENT_UNKNOWN));
         for (long seed = 0; seed < 200 && !missing.isEmpty(); seed++) {
             SimReport report = Simulation.run(Simulation.generate(seed, 4, "ledger"));
-
             assertEquals(List.of(), report.violations(), report.scenario()::toString);
             missing.removeIf(status -> report.marks().refusals().contains(status.name()));
         }

@@ -106,13 +106,13 @@ class WorkloadsTest {
         return ShareOfTries.of(List.copyOf(EnumSet.complementOf(EnumSet.of(DiskOutcome.FULL))));
     }
 
-    /** The audit at the end reads every hop of every replica, most of them from the tile store. */
+    /** The audit at the end reads the whole ledger of every replica. */
     @ParameterizedTest
     @MethodSource("diskLosses")
     @Tag("scaled")
-    void aLedgerRecoversItsTilesAfterAnyDiskLoss(DiskOutcome found) {
+    void aLedgerRecoversItsStateAfterAnyDiskLoss(DiskOutcome found) {
         Scenario scenario = Scenario.parse(
-                "v2:4:1:money:4.8.16.1048576.1024.200000.50000.500000:2.25.2.10000:600000:within:crash,2,150000+restart,2,400000,"
+                "v2:4:1:ledger:4.8.16.1048576.1024.200000.50000.500000:2.25.2.10000:600000:within:crash,2,150000+restart,2,400000,"
                         + found);
 
         assertEquals(List.of(), Simulation.run(scenario).violations());
@@ -143,7 +143,7 @@ class WorkloadsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"core", "ledger", "commerce", "accidents"})
+    @ValueSource(strings = {"core", "commerce", "accidents"})
     void aWorkloadRejectsWhatItWouldIgnore(String workload) {
         Scenario plain = Simulation.generate(1, 4, workload);
 

@@ -98,7 +98,7 @@ class YearsOfBusinessIT {
     private static Object bank(Definition service) {
         service.command(CashOut.class, (out, call) -> {
             call.call(new Money.Pay(Money.account(BANK), out.amount()));
-            return call.call(new Money.Burn(out.amount()));
+            return call.call(new Money.Burn(out.amount())).amount();
         });
         return service;
     }
@@ -116,7 +116,7 @@ class YearsOfBusinessIT {
         IntStream.range(8, 16).forEach(this::work);
     }
 
-    /** The vote log, the buffers and the cache of the maps, and the open files of the tile store are still nearly empty after two months. */
+    /** The vote log, and the buffers and the cache of the maps, are still nearly empty after two months. */
     @Test
     @Tag("nightly")
     void tenYearsAddAtMost64MiBOfBuffersToTheHeap() {

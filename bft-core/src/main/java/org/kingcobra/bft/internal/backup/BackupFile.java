@@ -25,9 +25,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -63,9 +61,6 @@ public final class BackupFile {
     private static final byte SUMMARY = 4;
     private static final byte PAGE = 5;
 
-    /** The root of a tile file, and its content. */
-    private static final byte TILE = 6;
-
     /**
      * The input of a replay.
      *
@@ -77,7 +72,7 @@ public final class BackupFile {
 
     private BackupFile() {}
 
-    /** Writes the contents, with the tile files of the restored state. */
+    /** Writes the contents as a backup of the restored state's history. */
     public static Backups.Backup write(Path file, GroupRecord group, StoredGroup.Restored state, Contents contents)
             throws IOException {
         try (Writer out = new Writer(file, group, state.historyId(), contents.heads())) {
@@ -92,7 +87,6 @@ public final class BackupFile {
                 for (Page page : snapshot.state().pages()) {
                     out.page(page.bytes());
                 }
-                StoredGroup.forEachTile(snapshot.state(), state.executor().tiles(), out::tile);
             }
             return new Backups.Backup(group.genesis().groupId(), state.historyId(), last, out.finish());
         }
@@ -140,10 +134,6 @@ public final class BackupFile {
             write(PAGE, page);
         }
 
-        void tile(Digest root, ByteString content) throws IOException {
-            write(TILE, root.bytes().concat(content));
-        }
-
         private void write(byte kind, ByteString payload) throws IOException {
             out.writeByte(kind);
             out.writeInt(payload.size());
@@ -180,7 +170,7 @@ public final class BackupFile {
         }
     }
 
-    /** Reads a backup. Its pages and tile files stay in the file. */
+    /** Reads a backup. Its pages stay in the file. */
     @SuppressWarnings("IllegalCatch") // No forged file may end a recovery from the others.
     static StoredHistory read(Path file) throws IOException {
         MessageDigest sha256 = Digest.newSha256();
@@ -194,9 +184,7 @@ public final class BackupFile {
                 byte kind = in.readByte();
                 int length = in.readInt();
                 at += 1L + Integer.BYTES + length;
-                checkArgument(
-                        length >= (kind == TILE ? Digest.BYTES : 0) && length <= ENTRY_BYTES_MAX && at <= end,
-                        "an entry has a wrong length");
+                checkArgument(length >= 0 && length <= ENTRY_BYTES_MAX && at <= end, "an entry has a wrong length");
                 entries.put(kind, new FilePage(file, channel, at - length, length, Digest.of(in.readNBytes(length))));
             }
             checkArgument(Arrays.equals(sha256.digest(), in.readNBytes(Digest.BYTES)), "its checksum does not match");
@@ -225,17 +213,13 @@ public final class BackupFile {
                         entries.get(DECISION), entry -> decided(entry.bytes()).orElseThrow()),
                 header.getHeadsList());
         List<Certificate> decisions = List.copyOf(Lists.transform(contents.decisions(), Message.Decided::certificate));
-        Map<Digest, FilePage> tiles = new TreeMap<>();
-        entries.get(TILE)
-                .forEach(tile -> tiles.put(new Digest(ByteString.copyFrom(tile.unverified(0, Digest.BYTES))), tile));
         long last = checkpoint.map(Certificate::sequence).orElse(0L) + decisions.size();
         return new StoredHistory(
                 file,
                 GroupRecord.decode(header.getGroup()),
                 new Digest(header.getHistory()),
                 new StoredHistory.Extent(checkpoint, last, 0, decisions),
-                () -> contents,
-                root -> tiles.containsKey(root) ? tiles.get(root).bytes().substring(Digest.BYTES) : ByteString.EMPTY);
+                () -> contents);
     }
 
     private static ByteString only(List<FilePage> entries) {

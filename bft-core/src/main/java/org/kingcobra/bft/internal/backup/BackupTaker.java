@@ -3,13 +3,11 @@ package org.kingcobra.bft.internal.backup;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
-import com.google.common.collect.Range;
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -29,7 +27,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.TileListing;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
@@ -45,11 +42,9 @@ import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.StoredTiles;
 
 /**
- * Copies a running group's state into a file: the newest stable checkpoint, its tile files, and the decisions after it.
+ * Copies a running group's state into a file: the newest stable checkpoint, and the decisions after it.
  * It verifies each piece against a quorum's certificate as it arrives, so any replica may give any piece. It holds one
  * response in memory at a time.
  */
@@ -144,7 +139,7 @@ public final class BackupTaker {
         try (BackupFile.Writer out = new BackupFile.Writer(file, group, certified, heads)) {
             long sequence = copyDecisions(checkpoint.map(Certificate::sequence).orElse(0L), out);
             if (checkpoint.isPresent()) {
-                copyTiles(copyState(checkpoint.get(), out), out);
+                copyState(checkpoint.get(), out);
             }
             return new Backups.Backup(group.genesis().groupId(), certified, sequence, out.finish());
         }
@@ -295,8 +290,7 @@ public final class BackupTaker {
         return valid;
     }
 
-    /** Returns the top files of the state's tile store. */
-    private List<StoredTiles.FileId> copyState(Certificate checkpoint, BackupFile.Writer out)
+    private void copyState(Certificate checkpoint, BackupFile.Writer out)
             throws IOException, InterruptedException, Unavailable {
         long sequence = checkpoint.sequence();
         Manifest manifest = fetch(
@@ -312,18 +306,15 @@ public final class BackupTaker {
             throw new IOException("a service failed to write its snapshot at batch " + sequence
                     + ": read a replica's log, and fix the service");
         }
-        Range<Integer> listing = TileListing.pagesIn(summary);
         List<Digest> digests = pageDigests(sequence, manifest);
-        List<StoredTiles.FileId> files = new ArrayList<>();
         out.checkpoint(checkpoint, manifest.summary());
         int index = 0;
         while (index < digests.size()) {
             for (ByteString page : chunks(sequence, index, digests.subList(index, digests.size()))) {
                 out.page(page);
-                files.addAll(listing.contains(index++) ? TileListing.files(page) : List.of());
+                index++;
             }
         }
-        return files;
     }
 
     /** A large state has index chunks after its pages, and its manifest holds only their digests. */
@@ -365,28 +356,6 @@ public final class BackupTaker {
                     }
                     return given.subList(0, valid);
                 });
-    }
-
-    private void copyTiles(List<StoredTiles.FileId> top, BackupFile.Writer out)
-            throws IOException, InterruptedException, Unavailable {
-        StoredTiles tiles = new Journal(group.rules().pageBytes()).tiles();
-        ArrayDeque<StoredTiles.FileId> missing = new ArrayDeque<>(top);
-        while (!missing.isEmpty()) {
-            StoredTiles.FileId id = missing.removeLast();
-            Map.Entry<ByteString, List<StoredTiles.FileId>> file = fetch(
-                            "tile file " + id.root(),
-                            questions(Stream.of(new TransferMessage.AskFile(id.root()))),
-                            response -> answers(response, TransferMessage.FoundFile.class)
-                                    .limit(1)
-                                    .flatMap(found -> tiles
-                                            .children(id, found.bytes())
-                                            .map(children -> Map.entry(found.bytes(), children))
-                                            .stream())
-                                    .toList())
-                    .get(0);
-            out.tile(id.root(), file.getKey());
-            missing.addAll(file.getValue());
-        }
     }
 
     /**

@@ -1,8 +1,5 @@
 package org.kingcobra.bft.internal.backup;
 
-import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.CacheLoader;
-import com.google.common.cache.LoadingCache;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -16,16 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.PageStore;
-import org.kingcobra.bft.state.TileException;
-import org.kingcobra.bft.state.TileStore;
 
 /** A page in a backup or in a temporary file. The file stays open until no page refers to it. */
 record FilePage(Path path, FileChannel file, long position, int size, Digest digest) implements Page.Source {
@@ -33,7 +26,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
     public ByteString bytes() {
         ByteString bytes = UnsafeByteOperations.unsafeWrap(unverified(0, size));
         if (!Digest.of(bytes).equals(digest)) {
-            throw new TileException(path + " has changed while it was read: check the disk", null);
+            throw new LostPageException(path + " has changed while it was read: check the disk", null);
         }
         return bytes;
     }
@@ -47,7 +40,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
                 read = file.read(bytes, position + offset + bytes.position());
             }
         } catch (IOException e) {
-            throw new TileException("cannot read " + path + ": " + e, e);
+            throw new LostPageException("cannot read " + path + ": " + e, e);
         }
         return bytes.array();
     }
@@ -115,39 +108,6 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
                 });
                 bytesUntilReclaim = Math.max(bytesUntilReclaim, HEAP_BYTES);
             }
-        }
-    }
-
-    /** Keeps each tile file that a reader's replay writes as one page, and takes the others from its source. */
-    static final class ScratchFiles implements TileStore {
-        /** Reading in order needs one tile file of each tier at a time. */
-        private static final int CACHED_FILES = 4;
-
-        private final PageStore pages = new Scratch();
-        private final Map<Digest, Page> files = new TreeMap<>();
-        private final LoadingCache<Digest, ByteString> found;
-
-        ScratchFiles(Function<Digest, ByteString> source) {
-            found = CacheBuilder.newBuilder()
-                    .concurrencyLevel(1)
-                    .maximumSize(CACHED_FILES)
-                    .build(CacheLoader.from(source::apply));
-        }
-
-        @Override
-        public void put(Digest root, ByteString file) {
-            files.computeIfAbsent(root, unused -> pages.put(Page.of(ByteString.copyFrom(file.asReadOnlyByteBuffer()))));
-        }
-
-        @Override
-        public ByteString read(Digest root, int offset, int length) {
-            Page file = files.get(root);
-            return TileStore.slice(file == null ? found.getUnchecked(root) : file.bytes(), offset, length);
-        }
-
-        @Override
-        public void quarantine(Digest root) {
-            files.remove(root);
         }
     }
 }

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.LogSalvage;
@@ -30,15 +29,9 @@ import org.kingcobra.bft.model.Digest;
  *
  * @param source the backup, or the folder with the log
  * @param contents verifies the pages of the snapshot, and reads the batches
- * @param tiles gives a tile file by its root, or no bytes
  */
 record StoredHistory(
-        Path source,
-        GroupRecord group,
-        Digest historyId,
-        Extent extent,
-        Supplier<BackupFile.Contents> contents,
-        Function<Digest, ByteString> tiles) {
+        Path source, GroupRecord group, Digest historyId, Extent extent, Supplier<BackupFile.Contents> contents) {
     /**
      * How far the files claim to reach.
      *
@@ -76,7 +69,7 @@ record StoredHistory(
             return new BackupFile.Contents(verified.contents.get().snapshot(), decisions, own.heads());
         };
         Extent reach = new Extent(verified.extent.snapshot(), extent.decided(), extent.voted(), extent.decisions());
-        return new StoredHistory(source, verified.group, historyId, reach, rest, verified.tiles);
+        return new StoredHistory(source, verified.group, historyId, reach, rest);
     }
 
     /** The candidates that a folder with a log offers: one for each snapshot, and one from the genesis. */
@@ -88,7 +81,6 @@ record StoredHistory(
         GroupRecord.fromFile(replica.read(GroupRecord.FILE)).ifPresent(groups::add);
         GroupRecord.fromFile(files.read(GroupRecord.FILE)).ifPresent(groups::add);
         known.ifPresent(groups::add);
-        Function<Digest, ByteString> tiles = root -> replica.readTile(root.toString(), 0, Integer.MAX_VALUE);
         List<StoredHistory> found = new ArrayList<>();
         for (ByteString bytes : log.owners()) {
             Optional<LogOwner> owner = LogOwner.decode(bytes);
@@ -97,7 +89,7 @@ record StoredHistory(
                     .reduce((first, later) -> first.knowing(later.chain())));
             for (Extent extent : group.isPresent() ? extents(log, bytes) : List.<Extent>of()) {
                 found.add(new StoredHistory(
-                        folder, group.get(), owner.get().historyId(), extent, () -> read(log, bytes, extent), tiles));
+                        folder, group.get(), owner.get().historyId(), extent, () -> read(log, bytes, extent)));
             }
         }
         return found;

@@ -27,7 +27,6 @@ import org.kingcobra.bft.state.StateImage;
  */
 public final class Successor {
     private final GroupRecord group;
-    private final BatchExecutor old;
     private final StateImage state;
     private final Digest digest;
     private final Membership signers;
@@ -36,7 +35,6 @@ public final class Successor {
     /** Equal arguments give equal states, so each party can compute and sign the first checkpoint alone. */
     public Successor(BatchExecutor old, GroupRecord group, long clockMicros) {
         this.group = group;
-        this.old = old;
         long sequence = firstSequence(old.sequence(), group.rules());
         state = old.handOver(group.genesis(), GroupRecord.executionLimits(group.rules()), sequence, clockMicros);
         digest = StoredGroup.digestOf(state);
@@ -79,10 +77,9 @@ public final class Successor {
     /**
      * Writes a replica's files into an empty storage, which the caller must sync afterwards.
      *
-     * @throws IOException if a tile file is lost, or the storage has no space
+     * @throws IOException if the storage has no space
      */
     public void seed(int replica, SortedMap<Integer, ByteString> votes, Storage storage) throws IOException {
-        StoredGroup.forEachTile(state, old.tiles(), (root, file) -> require(storage.writeTile(root.toString(), file)));
         Digest id = group.genesis().groupId();
         require(ReplicaLog.seed(
                 storage,

@@ -27,7 +27,6 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -274,7 +273,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     }
 
     @Override
-    public <S extends Service, V> V inspect(int replica, Class<S> type, Function<S, V> view) {
+    public <S, V> V inspect(int replica, Class<S> type, Function<S, V> view) {
         return replicas.get(replica).inspect(executor -> view.apply(executor.service(type)));
     }
 

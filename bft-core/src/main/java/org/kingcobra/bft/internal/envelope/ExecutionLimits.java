@@ -96,11 +96,6 @@ public record ExecutionLimits(
         return storedBytesMax / STORED_PER_HEAP;
     }
 
-    /** As {@link #heapBytes}, with or without a folder. Without one, the limits reveal the heap only from 64 MiB to 2 GiB. */
-    public long assumedHeapBytes() {
-        return Math.max(heapBytes(), LongMath.saturatedMultiply(Math.max(REMEMBERED_BYTES_MIN, rememberedBytesMax), 8));
-    }
-
     /** The most client keys that one party may ever permit. Those of all parties fit into the client table. */
     public int keysPerPartyMax() {
         return Math.max(INSTANCES_MIN, clientsMax / Authority.KEYS_MAX);

@@ -58,7 +58,9 @@ final class Convictions {
     Convictions(StateSpace space, Configurations configurations) {
         this.configurations = configurations;
         this.work = space.work();
-        this.batches = new BatchFingerprints(space);
+        this.batches = space.add(
+                BatchFingerprints.COLLECTION,
+                new BatchFingerprints(space.journal().pageBytes()));
         this.byNumber = space.map("convictions", Codec.LONG, RecordCodec.of(Conviction.class));
         this.evidence = space.map("conviction-evidence", Codec.LONG, Codec.BYTES);
         this.historyId = configurations.chain().groupId();

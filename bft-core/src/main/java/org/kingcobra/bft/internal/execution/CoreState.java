@@ -120,7 +120,6 @@ final class CoreState {
                 key -> parties.isSuspended(key)
                         || convictions.convictedMembers().contains(key));
         settingVotes = new SettingVotes(space);
-        space.add(TileListing.NAME, new TileListing(journal));
         space.enter(Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ADDED_LATER));
     }
 

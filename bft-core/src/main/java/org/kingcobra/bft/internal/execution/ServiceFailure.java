@@ -9,7 +9,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Invariants;
-import org.kingcobra.bft.state.TileException;
+import org.kingcobra.bft.state.LostPageException;
 
 /**
  * An exception of a service, which is a bug that all replicas meet alike. It is for the log only. No text of an
@@ -80,7 +80,7 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
 
         /** A lost page is no bug of a service, and the replica reports it itself. */
         void add(ServiceFailure failure) {
-            if (failure.thrown instanceof TileException) {
+            if (failure.thrown instanceof LostPageException) {
                 return;
             }
             listener.accept(failure);

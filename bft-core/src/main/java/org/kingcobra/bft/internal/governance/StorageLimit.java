@@ -27,7 +27,7 @@ import org.kingcobra.bft.state.StateSpace;
  * alone would not do, because its faulty members could then stop f correct voters. A faulty voter can delay a raise only
  * until it is convicted, replaced, or suspended with its party.
  *
- * <p>The limit never shrinks, because that would drop retained events, and leave more coins than the heap is meant for.
+ * <p>The limit never shrinks, because that would drop retained events.
  */
 public final class StorageLimit {
     /** The names of its collections. */

@@ -60,6 +60,9 @@ public final class HistoryReplay {
 
     /** Follows a replay. One thread at a time calls it. */
     public interface Listener {
+        /** An operation has run, and its batch is not verified yet. The listener may read the state, but not change it. */
+        default void operationExecuted(BatchExecutor state) {}
+
         /** A batch has given the recorded answers. */
         default void executed(BatchOutcome batch, List<Call> calls, long agreedTimeMicros) {}
 
@@ -230,7 +233,6 @@ public final class HistoryReplay {
                     + " the given services have a state that differs from the recovered state" + USE_THE_RELEASE);
         }
         BatchExecutor next = executorOf(group, mounts);
-        next.tiles().keepIn(old.tiles().store());
         next.restore(new Successor(old, GroupRecord.of(group), from.clockMicros()).state());
         return next;
     }
@@ -267,8 +269,11 @@ public final class HistoryReplay {
         BatchOutcome execution = executor.apply(
                 new DecidedBatch(
                         sequence, step.batch().envelopes(), step.batch().digests()),
-                (id, request, reply) -> calls.add(
-                        new Call(id, executor.requester(id.client()), executor.agreedTimeMicros(), request, reply)));
+                (id, request, reply) -> {
+                    calls.add(
+                            new Call(id, executor.requester(id.client()), executor.agreedTimeMicros(), request, reply));
+                    listener.operationExecuted(executor);
+                });
         if (!execution.chainHead().equals(step.after().head())) {
             throw new DiffersException(
                     "in batch " + sequence + " the given services answer differently than the history records"

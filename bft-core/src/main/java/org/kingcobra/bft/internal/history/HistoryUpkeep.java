@@ -126,7 +126,7 @@ public final class HistoryUpkeep implements AutoCloseable {
         HistoryFolder.sync(parent);
         retention = new HistoryRetention(folder, host.options(), group.rules().pageBytes());
         writer = new HistoryWriter(folder, host, retention, file -> writerSyncMicros = timeSync(file));
-        lock = FolderLock.take(folder.path(), "lock", "replica");
+        lock = FolderLock.take(folder.path(), "lock");
     }
 
     public HistoryWriter writer() {

@@ -11,7 +11,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
-import org.kingcobra.bft.state.TileStore;
 
 /** A read-only view of a replica's folder. Every write fails. */
 public final class ReadOnlyStorage implements Storage {
@@ -55,20 +54,7 @@ public final class ReadOnlyStorage implements Storage {
 
     @Override
     public ByteString read(String file) {
-        return read(folder.resolve(file));
-    }
-
-    @Override
-    public long size(String file) {
-        return folder.resolve(file).toFile().length();
-    }
-
-    @Override
-    public byte[] read(String file, int offset, int length) {
-        return readers.read(file, offset, (int) Math.min(length, fileBytesMax));
-    }
-
-    private ByteString read(Path path) {
+        Path path = folder.resolve(file);
         try {
             if (Files.size(path) > fileBytesMax) {
                 throw new IOException("expected at most " + fileBytesMax + " bytes");
@@ -83,18 +69,13 @@ public final class ReadOnlyStorage implements Storage {
     }
 
     @Override
-    public Outcome writeTile(String file, ByteString bytes) {
-        return Outcome.FAILED;
+    public long size(String file) {
+        return folder.resolve(file).toFile().length();
     }
 
     @Override
-    public ByteString readTile(String file, int offset, int length) {
-        return TileStore.slice(read(new TileFolder(folder).subfolder(file).resolve(file)), offset, length);
-    }
-
-    @Override
-    public void quarantine(String file) {
-        // The reader gets an exception, and the file stays as it is.
+    public byte[] read(String file, int offset, int length) {
+        return readers.read(file, offset, (int) Math.min(length, fileBytesMax));
     }
 
     @Override

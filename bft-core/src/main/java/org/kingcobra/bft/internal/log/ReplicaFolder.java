@@ -90,7 +90,7 @@ final class ReplicaFolder implements Closeable {
     static ReplicaFolder open(Path folder) throws IOException {
         Path path = folder.toAbsolutePath().normalize();
         create(path);
-        FolderLock lock = FolderLock.take(path, LOCK, "replica");
+        FolderLock lock = FolderLock.take(path, LOCK);
         try {
             return new ReplicaFolder(path, lock);
         } catch (IOException e) {
@@ -160,17 +160,6 @@ final class ReplicaFolder implements Closeable {
             }
         }
         copy(file, piece);
-    }
-
-    /** Writes, syncs and closes a new file. */
-    void writeWhole(GrowingFile file, ByteString bytes) throws IOException {
-        try {
-            copy(file, bytes);
-            flush();
-            file.sync();
-        } finally {
-            file.close(false);
-        }
     }
 
     private void copy(GrowingFile file, ByteString piece) throws IOException {

@@ -17,9 +17,8 @@ import org.kingcobra.bft.internal.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.state.Page;
-import org.kingcobra.bft.state.TileException;
-import org.kingcobra.bft.state.TileStore;
 
 /**
  * The write-ahead log of one replica.
@@ -43,7 +42,6 @@ public final class ReplicaLog {
     private final SegmentWriter writer;
     private final SnapshotFiles snapshots;
     private final SyncMarks marks;
-    private final TileFiles tiles;
     private final VoteRing ring;
     private final RetainedSegments retained;
 
@@ -89,7 +87,6 @@ public final class ReplicaLog {
         this.writer = new SegmentWriter(storage, settings, found.end(), retained);
         this.snapshots = found.snapshots();
         this.marks = new SyncMarks(storage);
-        this.tiles = new TileFiles(storage);
         this.ring = new VoteRing(storage, settings, found.recovered().records());
         this.isAlive = found.recovered().damage().isComplete();
         deleteUnreadableSnapshots(found.recovered().snapshot());
@@ -181,11 +178,6 @@ public final class ReplicaLog {
         Storage.Outcome outcome = log.beginIncarnation(FirstBoot.FIRST_INCARNATION, Durability.DURABLE);
         outcome = outcome == Storage.Outcome.WRITTEN ? log.checkpoint(state) : outcome;
         return outcome == Storage.Outcome.WRITTEN ? log.cut(Optional.of(state.checkpoint())) : outcome;
-    }
-
-    /** The store for the old blocks of the replica's state. */
-    public TileStore tiles() {
-        return tiles;
     }
 
     /** The decided batches of this log, for lagging peers. */
@@ -312,7 +304,7 @@ public final class ReplicaLog {
     public Storage.Outcome checkpoint(RecoveryResult.Snapshot snapshot) {
 
         snapshot.lostPages().stream().findFirst().ifPresent(lost -> {
-            throw new TileException(lost + " of a fetched state is damaged already: check the disk", null);
+            throw new LostPageException(lost + " of a fetched state is damaged already: check the disk", null);
         });
         writing = Optional.empty();
         return beginCheckpoint(snapshot, Long.MAX_VALUE);
@@ -327,10 +319,6 @@ public final class ReplicaLog {
         finishCheckpoint();
         if (isKept(snapshot.sequence())) {
             return Storage.Outcome.WRITTEN;
-        }
-        if (!tiles.flush()) { // The records are needed until the files that they led to are written.
-            freeSpace();
-            return Storage.Outcome.NO_SPACE;
         }
         writing = Optional.of(snapshots.begin(snapshot));
         sliceBytes = bytesPerSlice;

@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.log;
 
 import com.google.protobuf.ByteString;
 import java.util.SortedSet;
-import org.kingcobra.bft.state.TileStore;
 
 /**
  * An abstraction of the append-only files that contain a replica's log and snapshots.
@@ -59,24 +58,18 @@ public interface Storage {
 
     /** At most {@code length} bytes of one append, which may still be queued only for a page file. Fewer if it ends earlier, and none if it is missing. */
     default byte[] read(String file, int offset, int length) {
-        return TileStore.slice(read(file), offset, length).toByteArray();
+        return slice(read(file), offset, length);
+    }
+
+    /** The bytes that {@link #read(String, int, int)} returns for contents that are in memory. */
+    static byte[] slice(ByteString contents, int offset, int length) {
+        int end = (int) Math.min((long) offset + length, contents.size());
+        return contents.substring(Math.min(offset, end), end).toByteArray();
     }
 
     /**
-     * Writes a whole tile file, or nothing of it. It is on disk before anything that is written later. Tile files are
-     * many, so {@link #files} does not list them.
-     */
-    Outcome writeTile(String file, ByteString bytes);
-
-    /** At most {@code length} bytes of a tile file. Fewer if it ends earlier, and none if it is missing. */
-    ByteString readTile(String file, int offset, int length);
-
-    /** Takes a damaged file out of the tile store. */
-    void quarantine(String file);
-
-    /**
      * Moves all {@link #files} out of the log's sight, and keeps them for {@code kingcobra recover}. It returns when that is
-     * on disk, and a crash leaves all of them in one place or the other. The tile store and the {@link VoteRing} stay where they are.
+     * on disk, and a crash leaves all of them in one place or the other. The {@link VoteRing} stays where it is.
      *
      * @param reason for the operator
      * @param lastSequence the highest batch that the files know of; {@link Long#MAX_VALUE} if nothing can replace them

@@ -40,7 +40,7 @@ final class BootFile implements AutoCloseable {
         this.self = self;
         this.data = data;
         this.file = Files.createDirectories(data.resolve(FOLDER)).resolve("record");
-        this.lock = FolderLock.take(data.resolve(FOLDER), "lock", "replica");
+        this.lock = FolderLock.take(data.resolve(FOLDER), "lock");
         try {
             load();
         } catch (IOException e) {

@@ -14,8 +14,8 @@ import org.kingcobra.bft.internal.wire.LinkMark;
 import org.kingcobra.bft.model.FormatVersion;
 
 /**
- * Answers the requests of a client that takes a backup. It serves the snapshot of a stable checkpoint, the tile files
- * (immutable parts of Merkle logs), and the batches decided after that checkpoint.
+ * Answers the requests of a client that takes a backup. It serves the snapshot of a stable checkpoint, and the batches
+ * decided after that checkpoint.
  */
 final class BackupServer {
     /** A response ends with the piece that makes it larger than this. So it holds up the ordering for about a millisecond. */

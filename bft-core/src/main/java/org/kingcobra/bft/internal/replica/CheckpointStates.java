@@ -110,10 +110,9 @@ final class CheckpointStates {
         return new RecoveryResult.Snapshot(state.checkpoint(), state.state());
     }
 
-    /** Restores a certified state into a fresh executor, which takes over the tile files of the previous one. */
+    /** Restores a certified state into a fresh executor, which takes over the page store of the previous one. */
     static BatchExecutor restored(Snapshot state, BatchExecutor fresh, BatchExecutor before) {
-        fresh.tiles().keepIn(before.tiles().store());
-        fresh.tiles().keepPagesIn(before.tiles().pages());
+        fresh.keepPagesIn(before.pageStore());
         try {
             fresh.restore(state.state());
             return fresh;

@@ -76,8 +76,8 @@ final class FaultReporter {
     }
 
     /** Submits the most urgent command, at most one in a status period. */
-    void submit(BatchExecutor executor, boolean hasTiles, long nowMicros) {
-        boolean isCalled = rank.isPresent() && hasTiles && order.isStandingBy() && addresses.isConfirmed(nowMicros);
+    void submit(BatchExecutor executor, boolean hasAllPages, long nowMicros) {
+        boolean isCalled = rank.isPresent() && hasAllPages && order.isStandingBy() && addresses.isConfirmed(nowMicros);
         long turnMicros = rank.orElse(0) * (TIMEOUTS_PER_RANK * config.order().leaderTimeoutMicros());
         takeOverMicros = isCalled ? Math.min(takeOverMicros, nowMicros + turnMicros) : Long.MAX_VALUE;
         boolean mustConfirm = confirmation.isPresent() && order.takesPart() && !order.isDiverged();

@@ -41,8 +41,8 @@ import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.state.Page;
-import org.kingcobra.bft.state.TileException;
 
 /**
  * A complete replica, written as a deterministic state machine without threads, sockets or clocks.
@@ -99,7 +99,7 @@ public final class ReplicaNode {
     private final CheckpointStates checkpoints;
     private final CheckpointSchedule schedule;
 
-    /** Decisions that wait for lost pages or tile files, or for space on the disk. */
+    /** Decisions that wait for lost pages, or for space on the disk. */
     private final ArrayDeque<Effect.Deliver> deferred = new ArrayDeque<>();
 
     private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -150,9 +150,7 @@ public final class ReplicaNode {
         clock = new AwakeClock(config.order().leaderTimeoutMicros() / 8);
         executor = boot.executor();
 
-        log.map(ReplicaLog::tiles).ifPresent(executor.tiles()::keepIn);
-
-        log.map(ReplicaLog::pages).ifPresent(executor.tiles()::keepPagesIn);
+        log.map(ReplicaLog::pages).ifPresent(executor::keepPagesIn);
         log.ifPresent(kept -> kept.pages().setPageBytes(executor.pageBytes()));
         log.ifPresent(kept -> kept.keepPages(this::forEachPageInUse));
         booted = boot.snapshot();
@@ -187,7 +185,7 @@ public final class ReplicaNode {
         backups = new BackupServer(order, transfer);
         reads = new PendingReads(
                 this::executor,
-                () -> transfer.hasTiles() && order.freshness().mayVote() ? order.readMark() : Optional.empty(),
+                () -> transfer.hasAllPages() && order.freshness().mayVote() ? order.readMark() : Optional.empty(),
                 config.order().leaderTimeoutMicros());
     }
 
@@ -196,7 +194,7 @@ public final class ReplicaNode {
         nowMicros = clock.at(atMicros);
         reconfigurations.read(executor);
         reconfigurations.follow();
-        performTransfer(transfer.use(executor.tiles(), nowMicros));
+        performTransfer(transfer.use(executor.pageStore(), nowMicros));
         if (!order.takesPart()) {
             performTransfer(transfer.start(nowMicros));
         }
@@ -426,10 +424,9 @@ public final class ReplicaNode {
                 order.pendingEnvelopes(), order.openSequences(), checkpoints.size() + transfer.snapshots());
     }
 
-    /** After a {@link TileException}: whether the shell should {@link #stop} this replica, and start it again from its disk. */
+    /** After a {@link LostPageException}: whether the shell should {@link #stop} this replica, and start it again from its disk. */
     public boolean needsRestart() {
-        return executor.tiles().hasLost()
-                || log.filter(kept -> kept.pages().hasFoundDamage()).isPresent();
+        return log.filter(kept -> kept.pages().hasFoundDamage()).isPresent();
     }
 
     /**
@@ -496,7 +493,7 @@ public final class ReplicaNode {
 
     /** Whether this replica is a standby that could replace a voter. */
     public boolean isStandingBy() {
-        return order.isStandingBy() && hasTiles();
+        return order.isStandingBy() && hasAllPages();
     }
 
     /**
@@ -504,7 +501,7 @@ public final class ReplicaNode {
      * counts against f.
      */
     public boolean isDurableMember() {
-        return order.takesPart() && !isPaused() && joinedAt.stream().anyMatch(barrier::isOnDisk) && hasTiles();
+        return order.takesPart() && !isPaused() && joinedAt.stream().anyMatch(barrier::isOnDisk) && hasAllPages();
     }
 
     /** Whether a crash now would lose no write. Under steady load that may never be true. */
@@ -512,9 +509,9 @@ public final class ReplicaNode {
         return barrier.isAtRest();
     }
 
-    /** Whether this replica is fetching a state, or the tile files of one. */
+    /** Whether this replica is fetching a state, or the lost pages of one. */
     public boolean isFetchingState() {
-        return transfer.isUnderWay() || !transfer.hasTiles();
+        return transfer.isUnderWay() || !transfer.hasAllPages();
     }
 
     /** It is empty unless the replica downloads a snapshot. */
@@ -522,9 +519,9 @@ public final class ReplicaNode {
         return transfer.progress();
     }
 
-    /** Whether this replica has all tile files that its state names. Until then it executes nothing. */
-    public boolean hasTiles() {
-        return transfer.hasTiles();
+    /** Whether this replica has all pages of its state. Until then it executes nothing. */
+    public boolean hasAllPages() {
+        return transfer.hasAllPages();
     }
 
     /**
@@ -619,7 +616,7 @@ public final class ReplicaNode {
         reconfigurations.endorse(executor, nowMicros);
         if (!isReplaying()) {
             versionAnnouncer.announce(executor, nowMicros);
-            faultReporter.submit(executor, hasTiles(), nowMicros);
+            faultReporter.submit(executor, hasAllPages(), nowMicros);
         }
         if (!order.takesPart()) {
             joinedAt = OptionalLong.empty();
@@ -716,7 +713,7 @@ public final class ReplicaNode {
     }
 
     private void executeDeferred() {
-        while (!deferred.isEmpty() && transfer.hasTiles() && hasSpaceForPages()) {
+        while (!deferred.isEmpty() && transfer.hasAllPages() && hasSpaceForPages()) {
             execute(deferred.remove());
         }
     }
@@ -751,7 +748,6 @@ public final class ReplicaNode {
             digestSomePages();
         } else if (config.order().mayCheckpointAt(sequence)) {
             events.add(new Event.Deferred(sequence));
-            transfer.scrub();
         }
     }
 
@@ -827,12 +823,8 @@ public final class ReplicaNode {
             broadcast(new Message.StableCheckpoint(show.checkpoint()));
         } else if (effect instanceof TransferEffect.Install install) {
             install(install.state());
-        } else if (effect instanceof TransferEffect.Warn warn) {
-            if (warn.isDamage()) {
-                io.damaged(warn.what());
-            } else {
-                io.warn(warn.what());
-            }
+        } else if (effect instanceof TransferEffect.ReportDamage damage) {
+            io.damaged(damage.what());
         } else if (effect instanceof TransferEffect.NothingNewer) {
             events.add(new Event.UpToDate());
         } else if (effect instanceof TransferEffect.Suspect suspect) {
@@ -868,6 +860,6 @@ public final class ReplicaNode {
         certify(state);
         events.add(new Event.Restored(state.checkpoint(), Rosters.current(executor), Rosters.next(executor)));
 
-        performTransfer(transfer.use(executor.tiles(), nowMicros));
+        performTransfer(transfer.use(executor.pageStore(), nowMicros));
     }
 }

@@ -131,9 +131,7 @@ public final class SenderBudgets {
 
     /** On this replica's own message of a state transfer, if it asks for data: one answer to it is free. */
     public synchronized void sent(ClientId peer, TransferMessage message, long nowMicros) {
-        if (message instanceof TransferMessage.AskChunk
-                || message instanceof TransferMessage.AskManifest
-                || message instanceof TransferMessage.AskFile) {
+        if (message instanceof TransferMessage.AskChunk || message instanceof TransferMessage.AskManifest) {
             Set<TransferMessage> awaited = bucket(peer, nowMicros).awaited;
             awaited.add(message);
             if (awaited.size() > AWAITED_MAX) {
@@ -154,8 +152,6 @@ public final class SenderBudgets {
             return Optional.of(new TransferMessage.AskChunk(found.sequence(), found.index()));
         } else if (answer instanceof TransferMessage.FoundManifest found) {
             return Optional.of(new TransferMessage.AskManifest(found.sequence()));
-        } else if (answer instanceof TransferMessage.FoundFile found) {
-            return Optional.of(new TransferMessage.AskFile(found.root()));
         }
         return Optional.empty();
     }

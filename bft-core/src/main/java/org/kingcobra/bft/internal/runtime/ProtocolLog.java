@@ -93,8 +93,8 @@ final class ProtocolLog {
     private static String transferReason(ReplicaNode node, OrderingReplica order) {
         if (order.isDiverged()) {
             return "it has diverged from a quorum";
-        } else if (!node.hasTiles()) {
-            return "it lacks files of its state";
+        } else if (!node.hasAllPages()) {
+            return "it lacks pages of its state";
         }
         return order.takesPart()
                 ? "its peers no longer supply its next batch"

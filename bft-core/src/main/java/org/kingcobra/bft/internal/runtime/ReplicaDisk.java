@@ -31,7 +31,6 @@ import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Usage;
-import org.kingcobra.bft.state.TileStore;
 
 /**
  * One replica's storage, which outlasts its crashes: a folder, or memory. It is open from one start to the next stop.
@@ -162,23 +161,6 @@ public final class ReplicaDisk {
      */
     static final class MemoryStorage implements Storage {
         private final TreeMap<String, ByteString> files = new TreeMap<>();
-        private final TreeMap<String, ByteString> tiles = new TreeMap<>();
-
-        @Override
-        public Outcome writeTile(String file, ByteString bytes) {
-            tiles.put(file, bytes);
-            return Outcome.WRITTEN;
-        }
-
-        @Override
-        public ByteString readTile(String file, int offset, int length) {
-            return TileStore.slice(tiles.getOrDefault(file, ByteString.EMPTY), offset, length);
-        }
-
-        @Override
-        public void quarantine(String file) {
-            tiles.remove(file);
-        }
 
         @Override
         public Outcome quarantineFiles(String reason, long lastSequence) {

@@ -588,7 +588,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
         isDiskSlow =
                 order.hasSlowDisk(replicaId) && order.fsyncLatencies().ownMicros(node.awakeMicros()) > SLOW_SYNC_MICROS;
-        Health complete = node.hasTiles() && node.isAnnounced() ? Health.READY : Health.LAGGING;
+        Health complete = node.hasAllPages() && node.isAnnounced() ? Health.READY : Health.LAGGING;
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;
         follow(node.executor().faultRecord());

@@ -135,7 +135,7 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
     }
 
     @Override
-    public void undo(long index, long oldNumber, @Nullable Object key, @Nullable Object oldValue) {
+    public void undo(@Nullable Object key, @Nullable Object oldValue) {
         Before before = (Before) requireNonNull(oldValue);
         set(before.range, (SortKey) requireNonNull(key), before.entry, before.live);
     }

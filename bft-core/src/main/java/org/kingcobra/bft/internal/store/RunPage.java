@@ -59,7 +59,7 @@ final class RunPage implements BlockCache.Holder {
 
     /** Stores a new page. */
     static RunPage written(Journal journal, Cache cache, byte[] entries) {
-        Page stored = journal.tiles().pages().put(Page.of(UnsafeByteOperations.unsafeWrap(entries)));
+        Page stored = journal.pageStore().put(Page.of(UnsafeByteOperations.unsafeWrap(entries)));
         return new RunPage(journal, cache, stored);
     }
 
@@ -70,7 +70,7 @@ final class RunPage implements BlockCache.Holder {
     PageIndex index() {
         if (index == null) {
             int blockBytes = new RunSizes(journal.pageBytes()).blockBytes();
-            index = journal.tiles().watched(() -> PageIndex.of(page, blockBytes));
+            index = journal.lostPageGuard().read(() -> PageIndex.of(page, blockBytes));
         }
         return index;
     }
@@ -102,7 +102,7 @@ final class RunPage implements BlockCache.Holder {
     private Block read(int number) {
         int start = index().start(number);
         int size = index().size(number);
-        return new Block(journal.tiles().watched(() -> {
+        return new Block(journal.lostPageGuard().read(() -> {
             byte[] bytes = page.unverified(start, size);
             return index().isIntact(number, bytes)
                     ? bytes

@@ -10,9 +10,8 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.state.Page;
-import org.kingcobra.bft.state.StoredTiles;
-import org.kingcobra.bft.state.TileException;
 
 /**
  * Serves snapshots of stable checkpoints to peers that are catching up. It retains the newest snapshots and those that
@@ -24,12 +23,6 @@ final class SnapshotServer {
 
     /** This number of small answers weighs as much as one chunk. */
     private static final int SMALL_ANSWERS = 8;
-
-    /**
-     * The weight of a byte of a tile file. It is higher, because the replica's thread reads and hashes the file
-     * first.
-     */
-    private static final long FILE_BYTE_WEIGHT = 4;
 
     private record Asked(long sequence, long atMicros) {}
 
@@ -112,20 +105,8 @@ final class SnapshotServer {
     private static Optional<ByteString> intactChunk(Snapshot state, int index) {
         try {
             return state.chunk(index);
-        } catch (TileException e) {
+        } catch (LostPageException e) {
             return Optional.empty();
-        }
-    }
-
-    /** Reading and verifying a file costs time, so the limit applies first. */
-    void askedForFile(int peer, Digest root, StoredTiles tiles, long nowMicros) {
-        if (rateLimit.take(peer, leastBytes, nowMicros)) {
-            tiles.file(root)
-                    .ifPresent(file -> sendWithinLimit(
-                            peer,
-                            new TransferMessage.FoundFile(root, file),
-                            FILE_BYTE_WEIGHT * file.size(),
-                            nowMicros));
         }
     }
 

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -15,7 +14,6 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.PageStore;
-import org.kingcobra.bft.state.StoredTiles;
 
 /**
  * The state transfer protocol at one replica, which both downloads snapshots and serves them to peers.
@@ -43,7 +41,6 @@ public final class StateTransfer {
     private List<TransferEffect> effects = new ArrayList<>();
     private Optional<CheckpointPoll> poll = Optional.empty();
     private Optional<Download> download = Optional.empty();
-    private Optional<TileRepair> repair = Optional.empty();
     private DownloadProgress lastCompleted = new DownloadProgress(0, 0, 0);
     private long wantedSequence;
     /**
@@ -72,7 +69,6 @@ public final class StateTransfer {
     public void follow(Membership current, Set<Integer> others) {
         membership = current;
         peers = List.copyOf(others);
-        repair.ifPresent(files -> files.follow(others));
     }
 
     private GroupSize size() {
@@ -91,12 +87,10 @@ public final class StateTransfer {
         return want(checkpoint.sequence(), atMicros);
     }
 
-    /** The replica has a new state. Its tile store is checked, completed, and served to others. */
-    public List<TransferEffect> use(StoredTiles tiles, long atMicros) {
-        store = tiles.pages();
+    /** The replica has a new state. Later downloads put their pages into its store. */
+    public List<TransferEffect> use(PageStore pages, long atMicros) {
+        store = pages;
         lost.clear();
-        IntStream others = peers.stream().mapToInt(replicaId -> replicaId);
-        repair = Optional.of(new TileRepair(tiles, others, settings.answerMicros(), this::emit));
         return tick(atMicros);
     }
 
@@ -109,30 +103,24 @@ public final class StateTransfer {
         if (lost.isEmpty()) {
             return List.of();
         }
-        emit(new TransferEffect.Warn(
-                "has lost " + lost.size() + " of its pages, such as " + lost.element()
-                        + ", and executes nothing until it has fetched them from its peers: check its disk. If no peer has them, run 'kingcobra recover' on a backup",
-                /* isDamage= */ true));
+        emit(
+                new TransferEffect.ReportDamage(
+                        "has lost " + lost.size() + " of its pages, such as " + lost.element()
+                                + ", and executes nothing until it has fetched them from its peers: check its disk. If no peer has them, run 'kingcobra recover' on a backup"));
         return need(own.checkpoint(), atMicros);
     }
 
-    /** Whether all pages and tile files of the state are present, as far as they are checked. */
-    public boolean hasTiles() {
+    /** Whether all pages of the state are present, as far as they are checked. */
+    public boolean hasAllPages() {
         while (!lost.isEmpty() && !lost.element().isLost()) {
             lost.remove();
         }
-        return lost.isEmpty() && (repair.isEmpty() || repair.get().isComplete());
+        return lost.isEmpty();
     }
 
     /** Serves the state of a stable checkpoint to peers from now on. */
     public void keep(Snapshot snapshot) {
         server.keep(snapshot, nowMicros);
-        scrub();
-    }
-
-    /** On a stable or deferred checkpoint: see {@link TileRepair#scrub}. */
-    public void scrub() {
-        repair.ifPresent(files -> files.scrub(nowMicros));
     }
 
     /** The number of states that this replica keeps for its peers. */
@@ -163,8 +151,7 @@ public final class StateTransfer {
         effects = new ArrayList<>();
         if (question instanceof TransferMessage.AskCheckpoint
                 || question instanceof TransferMessage.AskManifest
-                || question instanceof TransferMessage.AskChunk
-                || question instanceof TransferMessage.AskFile) {
+                || question instanceof TransferMessage.AskChunk) {
             onMessage(asker, question);
         }
         List<TransferEffect> answers = effects;
@@ -179,10 +166,9 @@ public final class StateTransfer {
     }
 
     public long nextWakeMicros() {
-        long next = repair.isEmpty()
+        return download.isEmpty()
                 ? askAgainMicros
-                : Math.min(askAgainMicros, repair.get().nextWakeMicros(nowMicros));
-        return download.isEmpty() ? next : Math.min(next, download.get().nextWakeMicros());
+                : Math.min(askAgainMicros, download.get().nextWakeMicros());
     }
 
     public boolean isDownloading() {
@@ -204,7 +190,7 @@ public final class StateTransfer {
         return poll.isPresent() || download.isPresent();
     }
 
-    /** Requests go to the snapshot server. Responses go to the poll, the download or the repair of tiles. */
+    /** Requests go to the snapshot server. Responses go to the poll or the download. */
     private void onMessage(int peer, TransferMessage message) {
         if (message instanceof TransferMessage.AskCheckpoint) {
             server.askedForCheckpoint(peer);
@@ -220,10 +206,6 @@ public final class StateTransfer {
             server.askedForChunk(peer, ask, nowMicros);
         } else if (message instanceof TransferMessage.FoundChunk found) {
             download.ifPresent(running -> running.received(peer, found, nowMicros));
-        } else if (message instanceof TransferMessage.AskFile ask) {
-            repair.ifPresent(files -> server.askedForFile(peer, ask.root(), files.tiles(), nowMicros));
-        } else if (message instanceof TransferMessage.FoundFile found) {
-            repair.ifPresent(files -> files.received(peer, found));
         } else if (message instanceof TransferMessage.Gone gone) {
             download.ifPresent(running -> running.received(peer, gone, nowMicros));
         } else if (!(message instanceof TransferMessage.AskLinks || message instanceof TransferMessage.FoundLinks)) {
@@ -257,7 +239,6 @@ public final class StateTransfer {
     }
 
     private List<TransferEffect> advance() {
-        repair.ifPresent(files -> files.advance(nowMicros));
         poll.ifPresent(this::choose);
         if (poll.isPresent() && nowMicros >= askAgainMicros) {
             pollAgain(poll.get());

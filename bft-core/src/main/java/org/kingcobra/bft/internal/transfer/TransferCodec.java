@@ -8,7 +8,6 @@ import org.kingcobra.bft.internal.message.MessageLimits;
 import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.AskChunkProto;
 import org.kingcobra.bft.internal.wire.FoundChunkProto;
-import org.kingcobra.bft.internal.wire.FoundFileProto;
 import org.kingcobra.bft.internal.wire.FoundManifestProto;
 import org.kingcobra.bft.internal.wire.ManifestProto;
 import org.kingcobra.bft.internal.wire.NewestCheckpointProto;
@@ -45,11 +44,6 @@ public final class TransferCodec {
                     .setSequence(found.sequence())
                     .setIndex(found.index())
                     .setChunk(found.bytes()));
-        } else if (message instanceof TransferMessage.AskFile ask) {
-            encoded.setAskFile(ask.root().bytes());
-        } else if (message instanceof TransferMessage.FoundFile found) {
-            encoded.setFoundFile(
-                    FoundFileProto.newBuilder().setRoot(found.root().bytes()).setFile(found.bytes()));
         } else if (message instanceof TransferMessage.AskLinks ask) {
             encoded.setAskLinks(ask.known());
         } else if (message instanceof TransferMessage.FoundLinks found) {
@@ -93,11 +87,6 @@ public final class TransferCodec {
                         message.getFoundChunk().getIndex(),
                         message.getFoundChunk().getChunk());
             case GONE -> new TransferMessage.Gone(message.getGone());
-            case ASK_FILE -> new TransferMessage.AskFile(new Digest(message.getAskFile()));
-            case FOUND_FILE ->
-                new TransferMessage.FoundFile(
-                        new Digest(message.getFoundFile().getRoot()),
-                        message.getFoundFile().getFile());
             case ASK_LINKS -> new TransferMessage.AskLinks(message.getAskLinks());
             case FOUND_LINKS -> new TransferMessage.FoundLinks(message.getFoundLinks());
             case MESSAGE_NOT_SET -> throw new IllegalArgumentException("expected a message of state transfer");

@@ -22,10 +22,6 @@ public sealed interface TransferEffect {
     /** A donor has sent data that contradicts the certificate. It is faulty, but this replica cannot prove that. */
     record Suspect(int donor, String why) implements TransferEffect {}
 
-    /**
-     * A warning for the operator.
-     *
-     * @param isDamage whether it is about a file that was here, and is damaged or gone
-     */
-    record Warn(String what, boolean isDamage) implements TransferEffect {}
+    /** Warns the operator that pages on this replica's disk are damaged or gone. */
+    record ReportDamage(String what) implements TransferEffect {}
 }

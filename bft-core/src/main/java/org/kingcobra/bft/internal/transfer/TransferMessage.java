@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.transfer;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.Certificate;
-import org.kingcobra.bft.model.Digest;
 
 /** A message of state transfer. The receiver verifies all content against a certificate. */
 public sealed interface TransferMessage {
@@ -27,12 +26,6 @@ public sealed interface TransferMessage {
 
     /** The sender does not hold the requested checkpoint's state. */
     record Gone(long sequence) implements TransferMessage {}
-
-    /** Asks for the tile file with this Merkle root. A replica that lacks it does not reply. */
-    record AskFile(Digest root) implements TransferMessage {}
-
-    /** A whole tile file. */
-    record FoundFile(Digest root, ByteString bytes) implements TransferMessage {}
 
     /** Asks for the links after the newest configuration that the sender knows. */
     record AskLinks(long known) implements TransferMessage {}

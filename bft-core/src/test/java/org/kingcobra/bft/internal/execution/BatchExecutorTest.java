@@ -27,7 +27,6 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.LongColumn;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
@@ -37,7 +36,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class BatchExecutorTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
 
-    private final ServiceHarness harness = ServiceHarness.with(Notes.MOUNT, Censor.MOUNT);
+    private final ServiceHarness harness = ServiceHarness.with(Notes.MOUNT, Censor.MOUNT, TimeKeeper.MOUNT);
 
     @Test
     void aRetryGetsTheCachedReplyAndActsOnce() {
@@ -109,7 +108,7 @@ class BatchExecutorTest {
         assertTrue(reading.effective() && reading.is(CoreStatus.SERVICE_FAILED));
         assertEquals(1_000, harness.agreedTimeMicros());
         assertEquals("0", harness.execute(ALICE, Notes.TAG, text("time")).text());
-        assertEquals(1_000, harness.service(Censor.class).heardMicros.get());
+        assertEquals(1_000, harness.service(TimeKeeper.class).heardMicros.get());
         harness.advanceTo(1_001);
         assertEquals("1001", harness.execute(ALICE, Notes.TAG, text("time")).text());
     }
@@ -259,12 +258,12 @@ class BatchExecutorTest {
         static final Mount MOUNT = new Mount(TAG, "notes", Notes::new);
 
         private final ReplicatedMap<Long, String> notes;
-        private final LongColumn lengths;
+        private final ReplicatedCell<Long> totalLength;
         private final ReplicatedCell<Long> heardTime;
 
         Notes(StateSpace state) {
             notes = state.map("notes", Codec.LONG, Codec.STRING);
-            lengths = state.longs("lengths");
+            totalLength = state.cell("length", Codec.LONG, 0L);
             heardTime = state.cell("time", Codec.LONG, 0L);
         }
 
@@ -291,7 +290,7 @@ class BatchExecutorTest {
                 return Reply.DONE;
             }
             notes.put(command.sequence(), text);
-            lengths.add(text.length());
+            totalLength.set(totalLength.get() + text.length());
             context.publish("notes", command.payload());
             context.broadcast(new NoteTaken(text));
             return Reply.DONE;
@@ -307,17 +306,20 @@ class BatchExecutorTest {
     }
 
     /** A service above that refuses some notes. */
-    private static final class Censor implements Service {
+    private static final class Censor {
         static final Mount MOUNT = Services.mount(8, "censor", Censor::new);
-
-        final ReplicatedCell<Long> heardMicros;
 
         Censor(Definition service) {
             service.on(
                     NoteTaken.class,
                     (note, call) -> call.require(!note.text().contains("forbidden"), Refusal.THE_CENSOR_OBJECTS));
-            heardMicros = service.space().cell("time", Codec.LONG, 0L);
         }
+    }
+
+    /** A service above that stores the time that it has heard last. */
+    private record TimeKeeper(ReplicatedCell<Long> heardMicros) implements Service {
+        static final Mount MOUNT =
+                new Mount(29, "time-keeper", space -> new TimeKeeper(space.cell("time", Codec.LONG, 0L)));
 
         @Override
         public void onTime(Ordered cause, Context context) {

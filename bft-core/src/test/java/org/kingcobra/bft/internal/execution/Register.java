@@ -7,7 +7,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.LongColumn;
+import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
@@ -17,11 +17,11 @@ final class Register implements Service {
     static final Mount MOUNT = new Mount(TAG, "register", Register::new);
 
     private final ReplicatedMap<org.kingcobra.bft.model.ClientId, String> texts;
-    private final LongColumn sequences;
+    private final ReplicatedCell<Long> sequenceSum;
 
     private Register(StateSpace space) {
         texts = space.map("texts", Codec.CLIENT, Codec.STRING);
-        sequences = space.longs("sequences");
+        sequenceSum = space.cell("sequences", Codec.LONG, 0L);
         space.whole("size", () -> ByteString.copyFromUtf8("" + texts.size()), bytes -> check(bytes.toStringUtf8()));
     }
 
@@ -35,7 +35,7 @@ final class Register implements Service {
     public Reply apply(Ordered command, Context context) {
         String text = command.payload().toStringUtf8();
         texts.put(command.client(), text);
-        sequences.add(command.sequence());
+        sequenceSum.set(sequenceSum.get() + command.sequence());
         context.publish("register", command.payload());
         if (text.startsWith("x")) {
             throw new IllegalStateException("a service with a bug");

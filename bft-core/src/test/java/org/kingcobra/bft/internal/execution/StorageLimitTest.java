@@ -48,20 +48,18 @@ class StorageLimitTest {
         return group.order(group.envelope(sender, NamedRequest.TAG, request));
     }
 
-    private List<Long> limitAndHeap() {
-        return List.of(
-                group.executor.storage().bytesMax() >> 20,
-                group.executor.storage().heapBytes() >> 20);
+    private long limitMebibytes() {
+        return group.executor.storage().bytesMax() >> 20;
     }
 
     @Test
     void onlyTheAuthorityRaisesTheLimitAndATransferKeepsIt() throws MalformedStateException {
         announce(2_560, 2_560, 2_560, 2_560);
         expect(CoreStatus.NOT_THE_AUTHORITY, set(ServiceHarness.identity("alice"), "2560"));
-        assertEquals(List.of(1_280L, 128L), limitAndHeap());
+        assertEquals(1_280, limitMebibytes());
         set(AUTHORITY, "2560").orThrow();
         group.transferState();
-        assertEquals(List.of(2_560L, 256L), limitAndHeap());
+        assertEquals(2_560, limitMebibytes());
     }
 
     @Test
@@ -116,9 +114,9 @@ class StorageLimitTest {
         for (int voter : List.of(0, 0, 0, 1)) {
             expect(CoreStatus.APPROVAL_RECORDED, group.order(KEYS.get(voter), vote));
         }
-        assertEquals(List.of(1_280L, 128L), limitAndHeap());
+        assertEquals(1_280, limitMebibytes());
         group.order(KEYS.get(2), vote).orThrow();
-        assertEquals(List.of(5_000L, 500L), limitAndHeap());
+        assertEquals(5_000, limitMebibytes());
     }
 
     @Test

@@ -31,8 +31,6 @@ class DeviceSyncTest {
             sync(storage);
             storage.delete("new");
             sync(storage);
-            storage.writeTile("abcd", BYTES);
-            sync(storage);
             recording.stop();
             recording.dump(calls);
         }
@@ -43,6 +41,6 @@ class DeviceSyncTest {
                 .filter(path -> path.startsWith(folder))
                 .map(path -> path.getFileName().toString())
                 .toList();
-        assertEquals(List.of("new", "replica", "replica", "replica", "tiles", "partial", "ab"), synced);
+        assertEquals(List.of("new", "replica", "replica"), synced);
     }
 }

@@ -11,26 +11,22 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.ClientFolder;
 import org.kingcobra.testing.ChildJvm;
 
 /** On POSIX, closing any descriptor of a file releases the locks that the process holds on it. */
 class FolderLockTest {
     @Test
-    @SuppressWarnings("try") // They are open for their locks.
+    @SuppressWarnings("try") // It is open for its lock.
     void aRefusedSecondUseLeavesTheFolderLockedForOtherProcesses(@TempDir Path folder) throws Exception {
-        try (FileStorage replica = FileStorage.open(folder);
-                ClientFolder client = ClientFolder.in(folder.resolve("client"))) {
+        try (FileStorage replica = FileStorage.open(folder)) {
             String refusal = assertThrows(IOException.class, () -> FileStorage.open(folder))
                     .toString();
             assertTrue(refusal.endsWith("Only a different replica may use another folder instead"), refusal);
-            assertThrows(IOException.class, () -> ClientFolder.in(folder.resolve("client")));
 
             Process other = ChildJvm.quick()
-                    .command(OtherProcess.class, folder.resolve("lock"), folder.resolve("client/signed.lock"))
+                    .command(OtherProcess.class, folder.resolve("lock"))
                     .start();
-            assertEquals(
-                    List.of("locked", "locked"), other.inputReader().lines().toList());
+            assertEquals(List.of("locked"), other.inputReader().lines().toList());
         }
     }
 

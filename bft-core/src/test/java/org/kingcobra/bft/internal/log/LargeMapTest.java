@@ -20,10 +20,11 @@ import org.kingcobra.bft.internal.store.Compaction;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.LostPageException;
+import org.kingcobra.bft.state.LostPageGuard;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.bft.state.TileException;
 
 /** The pages of a map that starts, installs and checkpoints read, and their handling of damage. */
 class LargeMapTest extends LogScene {
@@ -44,7 +45,7 @@ class LargeMapTest extends LogScene {
     @BeforeEach
     void fill() {
         live();
-        journal.tiles().keepPagesIn(log.pages());
+        journal.keepPagesIn(log.pages());
         IntStream.range(0, ENTRIES).forEach(key -> map.write(keyOf(key), null, value(key)));
         journal.commit();
         Compaction.afterBatch(List.of(map), Journal.PAGE_BYTES);
@@ -62,7 +63,7 @@ class LargeMapTest extends LogScene {
     private void restore(List<Page> pages) throws MalformedStateException {
         storage.pageBytesRead = 0;
         journal = new Journal();
-        journal.tiles().keepPagesIn(log.pages());
+        journal.keepPagesIn(log.pages());
         map = new RunMap("test", journal);
         map.restore(pages);
     }
@@ -118,6 +119,18 @@ class LargeMapTest extends LogScene {
     }
 
     @Test
+    void catchingALostPageDoesNotHideIt() throws MalformedStateException {
+        flip(place(1), 100);
+        assertEquals(List.of(), restart());
+        LostPageGuard guard = journal.lostPageGuard();
+
+        assertThrows(
+                LostPageException.class,
+                () -> guard.run(() -> assertThrows(LostPageException.class, () -> map.get(keyOf(0)))));
+        assertEquals(value(ENTRIES - 1), guard.run(() -> map.get(keyOf(ENTRIES - 1))));
+    }
+
+    @Test
     void aDamagedPageIsFoundByItsFirstReadAndTheNextStartFindsAllOthers() throws MalformedStateException {
         List<Page> intact =
                 map.pages().stream().map(page -> Page.of(page.bytes())).toList();
@@ -125,7 +138,7 @@ class LargeMapTest extends LogScene {
         flip(place(9), 100);
         assertEquals(List.of(), restart());
         storage.setFreeBytes(0);
-        assertThrows(TileException.class, () -> map.get(keyOf(0)));
+        assertThrows(LostPageException.class, () -> map.get(keyOf(0)));
         storage.setFreeBytes(Long.MAX_VALUE);
         for (int start = 0; start < 2; start++) {
             assertEquals(List.of(intact.get(1), intact.get(9)), restart());

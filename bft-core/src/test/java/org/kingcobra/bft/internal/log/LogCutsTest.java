@@ -26,7 +26,6 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.wire.CutProto;
 import org.kingcobra.bft.internal.wire.SegmentProto;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
@@ -57,19 +56,6 @@ class LogCutsTest extends LogScene {
         }
 
         assertEquals(Optional.of(large), recover().snapshot());
-    }
-
-    @Test
-    void noSnapshotIsWrittenBeforeTheTileFilesThatItNames() {
-        live();
-        storage.setFreeBytes(5_000);
-        log.tiles().put(Digest.ZERO, ByteString.copyFrom(new byte[6_000]));
-
-        assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(10)));
-        assertEquals(9, log.tiles().read(Digest.ZERO, 0, 9).size());
-        storage.setFreeBytes(6_000);
-        assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(10)));
-        assertEquals(9, open().tiles().read(Digest.ZERO, 0, 9).size());
     }
 
     @Test

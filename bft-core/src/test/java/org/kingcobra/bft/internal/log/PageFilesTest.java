@@ -12,9 +12,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.bft.state.TileException;
 
 /** The pages of maps, on a disk that rots and fills. */
 class PageFilesTest extends LogScene {
@@ -64,7 +64,7 @@ class PageFilesTest extends LogScene {
         assertEquals(
                 List.of(shared),
                 log.pages().takeDamages().stream().map(PageFiles.Damage::page).toList());
-        assertThrows(TileException.class, shared::bytes);
+        assertThrows(LostPageException.class, shared::bytes);
         assertEquals(
                 Outcome.FAILED,
                 log.beginCheckpoint(

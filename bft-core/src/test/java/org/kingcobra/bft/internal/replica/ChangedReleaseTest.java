@@ -40,7 +40,6 @@ import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.LongColumn;
 import org.kingcobra.bft.state.ReplicatedMap;
 
 /** One release logs some batches, and another one replays them. Both give the same answers, with the same work. */
@@ -63,8 +62,7 @@ class ChangedReleaseTest {
             ServiceMap<Integer, Integer> map,
             ServiceMap<Integer, Integer> other,
             ServiceCell<Integer> cell,
-            ReplicatedMap<Long, Long> inMemory,
-            LongColumn column) {}
+            ReplicatedMap<Long, Long> inMemory) {}
 
     /** The body of the handler, in release 1 or 2. */
     interface Handler {
@@ -84,12 +82,7 @@ class ChangedReleaseTest {
                 change("a cell", (state, call, release) -> state.cell.set(release)),
                 change("a delay", (state, call, release) -> call.after(Duration.ofDays(release), new Remind(1))),
                 change("a timer", (state, call, release) -> call.after(Duration.ofDays(1), new Remind(release))),
-                change("an untyped map", (state, call, release) -> state.inMemory.put(1L, (long) release)),
-                change("a column", (state, call, release) -> state.column.add(release)),
-                change(
-                        "a pair",
-                        (state, call, release) ->
-                                state.column.setPairs(new int[1], 1, new long[1], new long[] {release})));
+                change("an untyped map", (state, call, release) -> state.inMemory.put(1L, (long) release)));
     }
 
     @ParameterizedTest
@@ -117,7 +110,7 @@ class ChangedReleaseTest {
     void writesThatARefusalUndoesMayDiffer() {
         assertDoesNotThrow(() -> replay(
                 (state, call, release) -> {
-                    state.column.add(release);
+                    state.inMemory.put(1L, (long) release);
                     state.map.put(1, release);
                     call.require(false, Rejected.CLOSED);
                 },
@@ -156,12 +149,10 @@ class ChangedReleaseTest {
                     service.map("map", Integer.class, Integer.class),
                     service.map("other", Integer.class, Integer.class),
                     service.cell("cell", Integer.class, 0),
-                    service.space().map("in-memory", Codec.LONG, Codec.LONG),
-                    service.space().longs("column"));
+                    service.space().map("in-memory", Codec.LONG, Codec.LONG));
             service.action(Open.class, (open, call) -> {
                 IntStream.range(0, 4)
                         .forEach(key -> Stream.of(state.map, state.other).forEach(map -> map.put(key, 5)));
-                state.column.grow(2);
             });
             service.action(Charge.class, (charge, call) -> handler.run(state, call, release));
             service.timer(Remind.class, (remind, call) -> state.cell.set(release));

@@ -297,11 +297,10 @@ class RunMapProperties {
             Journal journal = new Journal();
             journal.blockCache().limitTo(cacheBytes);
             AtomicInteger count = new AtomicInteger();
-            journal.tiles()
-                    .keepPagesIn(page -> Page.from(() -> {
-                        count.incrementAndGet();
-                        return page.bytes();
-                    }));
+            journal.keepPagesIn(page -> Page.from(() -> {
+                count.incrementAndGet();
+                return page.bytes();
+            }));
             RunMap map = new RunMap("test", journal);
             IntStream.range(0, 8_000).forEach(i -> map.write(SortKey.of(i), null, ByteString.copyFrom(new byte[200])));
             journal.commit();

@@ -86,7 +86,7 @@ class StateTransferProperties {
 
     private void perform(int replicaId, List<TransferEffect> effects) {
         for (TransferEffect effect : effects) {
-            if (effect instanceof TransferEffect.Warn warn) {
+            if (effect instanceof TransferEffect.ReportDamage warn) {
                 throw new AssertionError(warn.what());
             } else if (effect instanceof TransferEffect.Send send) {
                 TransferMessage message = replicaId == faulty ? falsified(send.message()) : send.message();

@@ -62,8 +62,6 @@ class TransferCodecProperties {
                 new TransferMessage.AskChunk(8, 1),
                 new TransferMessage.FoundChunk(8, 1, bytes),
                 new TransferMessage.Gone(8),
-                new TransferMessage.AskFile(Digest.of(bytes)),
-                new TransferMessage.FoundFile(Digest.of(bytes), bytes),
                 new TransferMessage.AskLinks(1),
                 new TransferMessage.FoundLinks(bytes));
         assertEquals(

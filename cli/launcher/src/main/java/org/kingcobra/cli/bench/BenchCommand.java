@@ -52,8 +52,6 @@ import picocli.CommandLine.ParameterException;
             "Exit status: 0 on success, 1 if no operation succeeded, 2 for invalid usage, 3 if a group" + " fails."
         })
 public final class BenchCommand extends Subcommand {
-    private static final int COINS_MIN = 100_000;
-
     @Mixin
     private LoadOptions load;
 
@@ -78,7 +76,7 @@ public final class BenchCommand extends Subcommand {
             split = ",",
             paramLabel = "NAME",
             description = "run only these benchmarks or suites: summary, application, peers, sizes, embedded,"
-                    + " slow-leader, transfers, durable, fuse, tls, async, join (default: summary)")
+                    + " slow-leader, payments, fuse, tls, async (default: summary)")
     private List<String> only = List.of();
 
     @Option(
@@ -107,12 +105,6 @@ public final class BenchCommand extends Subcommand {
             paramLabel = "FILE",
             description = "also write an HTML page that plots latency against throughput")
     private @Nullable Path html;
-
-    @Option(
-            names = "--coins",
-            paramLabel = "N",
-            description = "the number of coins in the large ledgers (default: 10,000,000)")
-    private @Nullable Integer coins;
 
     @Option(names = "--json", description = "print one JSON object instead of the table")
     private boolean json;
@@ -189,7 +181,7 @@ public final class BenchCommand extends Subcommand {
         } else if (against != null) {
             parts = Stream.of(Section.SUMMARY, Section.EMBEDDED);
         } else {
-            parts = Stream.of(engine.equals("smart") ? Section.SUMMARY : Section.TRANSFERS);
+            parts = Stream.of(engine.equals("smart") ? Section.SUMMARY : Section.PAYMENTS);
         }
         return parts.map(Section::toString).toList();
     }
@@ -205,8 +197,6 @@ public final class BenchCommand extends Subcommand {
         expect(windows == null || windows >= 1, "--windows of at least 1, got " + windows);
         expect(windowMillis == null || windowMillis >= 1, "--window-millis of at least 1, got " + windowMillis);
         expect(List.of("smart", "bftsmart").contains(engine), "--engine smart or bftsmart, got " + engine);
-        expect(coins == null || coins >= COINS_MIN, "--coins of at least " + COINS_MIN + ", got " + coins);
-
         expect(
                 payloadBytes == null || (payloadBytes >= 0 && payloadBytes <= MeasuredService.PAYLOAD_BYTES_MAX),
                 "--payload of 0 to " + MeasuredService.PAYLOAD_BYTES_MAX + " bytes, got " + payloadBytes);
@@ -236,7 +226,7 @@ public final class BenchCommand extends Subcommand {
 
     private Report measure(Comparison.Settings settings) {
         MeasurementScale defaults = (quick ? MeasurementScale.QUICK : MeasurementScale.FULL)
-                .with(windowMillis, coins)
+                .withWindowMillis(windowMillis)
                 .withPayloadBytes(requireNonNullElse(payloadBytes, 0));
         MeasurementScale scale = windows == null ? defaults : defaults.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load

@@ -33,8 +33,7 @@ import org.kingcobra.mac.LedgerCommands;
 /** The measured group and its clients. With {@code --service} it is a temporary group in this JVM. */
 final class LoadTarget implements AutoCloseable {
     private static final int CONNECT_SECONDS_MIN = 10;
-    private static final int COINS = 200_000;
-    private static final int COIN_VALUE = 5_000;
+    private static final long FUNDS = 1_000_000_000;
 
     private final LoadOptions options;
     private final Consumer<String> notices;
@@ -113,7 +112,7 @@ final class LoadTarget implements AutoCloseable {
     private void fundClients(GroupConfig config) {
         try (Client mint = Clients.connect(config, config.identity(GroupConfig.AUTHORITY))) {
             for (Client client : clients) {
-                mint.call(new LedgerCommands.Mint(COIN_VALUE, COINS / clients.size(), client.id()));
+                mint.call(new LedgerCommands.MintAmount(FUNDS / clients.size(), client.id()));
             }
         } catch (RefusedException e) {
             notices.accept("the clients may lack coins, because the ledger refused to mint them: " + e.getMessage());

@@ -23,7 +23,6 @@ import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.workload.consortium.CommerceWorkload;
 import org.kingcobra.workload.consortium.ConsortiumWorkload;
-import org.kingcobra.workload.ledger.LedgerWorkload;
 
 /**
  * The schedules of the default generator. Each depends only on the seed and its number, not on the thread that runs it.
@@ -76,7 +75,7 @@ record Schedules(
             case 15 -> new Schedules(seed, replicas, kinds, workload, 0, further, geography);
             case 20 -> new Schedules(seed, replicas, kinds, workload, further, 0, geography);
             case 2, 7, 13, 17, 19 -> standalone(CoreWorkload.NAME);
-            case 5, 12, 16, 18 -> standalone(LedgerWorkload.NAME);
+            case 5, 16 -> new Schedules(seed, replicas, kinds, Optional.of("ledger"), 0, 0, geography);
             case 9, 21 -> standalone(CommerceWorkload.NAME);
             case 10, 22 -> standalone(ConsortiumWorkload.NAME);
             case 23 -> standalone(AccidentsWorkload.NAME);

@@ -95,7 +95,6 @@ class BenchCommandTest {
                 "--only fuse --against .",
                 "--only peers --engine bftsmart",
                 "--only fuse --html .",
-                "--coins 5",
                 "--payload -1",
                 "--payload 1024 --only peers",
                 "--payload 0 --service org.kingcobra.shop.Inventory"

@@ -22,21 +22,20 @@ import org.kingcobra.cli.TestedCommands;
 
 /** Runs the parts in the command's own JVM with the shortest windows. Nothing else is printed, and no thread is left. */
 class BenchTableIT {
-    private static final List<String> ROWS =
-            List.of("ours-transfers-4000", "ours-transfers-1", "ours-durable-4000", "floor");
+    private static final List<String> ROWS = List.of("ours-payments", "floor");
 
     @ParameterizedTest
     @ValueSource(strings = {"smart", "bftsmart"})
-    void eachEngineOrdersTransfersOfCoins(String engine) {
-        CommandRun run = CommandRun.of(
-                "bench", "--quick", "--window-millis=20", "--only=ours-transfers-1", "--engine=" + engine);
+    void eachEngineOrdersPayments(String engine) {
+        CommandRun run =
+                CommandRun.of("bench", "--quick", "--window-millis=20", "--only=ours-payments", "--engine=" + engine);
         assertEquals(ExitCode.OK, run.status(), run::err);
         assertTrue(run.out().contains("engine      " + engine + ";"), run::out);
-        assertTrue(run.out().contains("  ours-transfers-1 "), run::out);
+        assertTrue(run.out().contains("  ours-payments "), run::out);
     }
 
     @Test
-    @Tag("nightly") // It mints a million coins twice.
+    @Tag("nightly")
     void everyRowHasItsLineAndNothingIsLeftBehind() {
         Set<String> before = threads();
         StringWriter out = new StringWriter();
@@ -51,7 +50,7 @@ class BenchTableIT {
                     "bench",
                     "--quick",
                     "--window-millis=20",
-                    "--only=transfers,ours-durable-4000");
+                    "--only=payments");
             assertEquals(ExitCode.OK, status, err::toString);
         } finally {
             System.setOut(systemOut);

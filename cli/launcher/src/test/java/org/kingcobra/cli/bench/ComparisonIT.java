@@ -73,7 +73,6 @@ class ComparisonIT {
                 "against other-app-query ",
                 "against other-app-pay ",
                 "against other-single ",
-                "against other-transfers ",
                 "  kingcobra-n7-20ms-1 ");
     }
 }

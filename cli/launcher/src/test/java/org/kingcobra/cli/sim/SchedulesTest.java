@@ -46,7 +46,7 @@ class SchedulesTest {
         List<String> names = LongStream.range(0, 24)
                 .mapToObj(Schedules.of(1, 7)::scenario)
                 .map(Scenario::workload)
-                .filter(List.of("core", "ledger", "commerce", "accidents")::contains)
+                .filter(List.of("core", "commerce", "accidents")::contains)
                 .distinct()
                 .toList();
 

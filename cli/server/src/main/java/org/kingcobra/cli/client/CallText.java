@@ -1,17 +1,14 @@
 package org.kingcobra.cli.client;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -19,7 +16,6 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -34,27 +30,26 @@ import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.mac.DoubleSpend;
+import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
+import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
-import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.wire.Transfer;
-import org.kingcobra.mac.wire.TransferReply;
 
 /** Shows the request and the answer of a receipt to people. Any client may have written the request, so nothing here trusts it. */
 final class CallText {
     /** Longer values are shown by their size and digest. */
     private static final int DECODED_BYTES_MAX = 256 << 10;
 
-    private static final int TRANSFERS_SHOWN = 20;
+    private static final int PAYMENTS_SHOWN = Ledger.COINS_MAX;
 
     /** One or two short words, which cannot pass for a further statement of the group. */
     private static final Pattern PLAIN_REFERENCE = Pattern.compile("[\\w#/-]{1,16}( [\\w#/-]{1,16})?");
@@ -64,16 +59,13 @@ final class CallText {
     private final ClientId sender;
     private final RequestedOperation request;
     private final Reply reply;
-    private final boolean isTransfer;
+    private final Digest group;
     private final Optional<NamedRequest> named;
     private final Optional<Declaration> declared;
 
-    CallText(List<Mount> mounts, AddressBook names, Proven.Answered call) {
+    CallText(List<Mount> mounts, AddressBook names, Digest group, Proven.Answered call) {
         this.schema = Services.schema(mounts, RecordCodec.NEWEST);
-        this.isTransfer = !call.isQuery()
-                && mounts.stream()
-                        .anyMatch(mount -> mount.tag() == call.request().service()
-                                && mount.name().equals(Ledger.NAME));
+        this.group = group;
         this.names = names;
         this.sender = call.operation().client();
         this.request = call.request();
@@ -201,25 +193,42 @@ final class CallText {
             typed(Recall.class)
                     .ifPresent(recall -> lines.add(
                             "The answer is the sender's own earlier command, and says nothing about its outcome."));
-            typed(TrailOf.class).ifPresent(query -> lines.addAll(trail(query)));
-            typed(Redeem.class).flatMap(redeem -> doubleSpend()).ifPresent(lines::add);
+            typed(Transfer.class).ifPresent(transfer -> {
+                lines.addAll(paymentsInAnswer(""));
+                transfer.spends()
+                        .forEach(spend -> lines.add(
+                                "Coin " + spend.coin().serial() + " went to " + names.name(spend.receiver()) + "."));
+            });
+            typed(TrailOf.class)
+                    .flatMap(query -> RecordCodec.of(Trail.class).tryDecode(reply.result()))
+                    .map(this::trail)
+                    .ifPresent(lines::addAll);
+            typed(Redeem.class)
+                    .flatMap(redeem -> RecordCodec.of(Redeemed.class).tryDecode(reply.result()))
+                    .map(outcome -> outcome instanceof Redeemed.DoubleSpent spent
+                            ? doubleSpend(spent.evidence())
+                            : paid(((Redeemed.Paid) outcome).payment()))
+                    .ifPresent(lines::add);
             typed(ShowReading.class).map(show -> equivocation(show.told())).ifPresent(lines::add);
             typed(LookUpVerdict.class)
                     .flatMap(query -> RecordCodec.of(Verdict.class).tryDecode(reply.result()))
                     .map(this::verdict)
                     .ifPresent(lines::add);
         }
-        lines.addAll(isTransfer && (reply.isDone() || !reply.effective()) ? transfer() : List.of());
         return lines;
     }
 
     /** The payments that a service has put into its answer. They rest on that service's word. */
     List<String> reportedPayments() {
+        return paymentsInAnswer("The service reports that ");
+    }
+
+    private List<String> paymentsInAnswer(String prefix) {
         RecordCodec<Payment> codec = RecordCodec.of(Payment.class);
         List<String> lines = new ArrayList<>();
         JsonDecoder finder = new JsonDecoder(schema, (type, bytes) -> {
-            if (type.name().equals(codec.name()) && lines.size() < TRANSFERS_SHOWN) {
-                codec.tryDecode(bytes).ifPresent(payment -> lines.add("The service reports that " + paid(payment)));
+            if (type.name().equals(codec.name()) && lines.size() < PAYMENTS_SHOWN) {
+                codec.tryDecode(bytes).ifPresent(payment -> lines.add(prefix + paid(payment)));
             }
         });
         return reply.isDone()
@@ -234,58 +243,65 @@ final class CallText {
     }
 
     private String paid(Payment payment) {
-        if (payment.minted()) {
-            return names.name(payment.from()) + " minted " + payment.amount() + " for " + names.name(payment.to())
-                    + ".";
-        }
         String purpose = payment.reference()
                 .filter(text -> !text.isEmpty())
                 .map(text -> PLAIN_REFERENCE.matcher(text).matches()
                         ? " for " + text
                         : ". The payer's own words, which the group has not checked: " + SafeText.json(text))
                 .orElse("");
-        return names.name(payment.from()) + " paid " + names.name(payment.to()) + " " + payment.amount() + purpose
-                + ".";
+        String action = switch (payment.kind()) {
+            case MINTED -> " minted " + payment.amount() + " for " + names.name(payment.to());
+            case SENT, PAID -> " paid " + names.name(payment.to()) + " " + payment.amount() + purpose;
+            case CHANGED -> " got a coin of " + payment.amount() + " in exchange for its own coins";
+            case RETIRED -> " retired " + payment.amount();
+        };
+        return names.name(payment.from()) + action + ".";
     }
 
     private Optional<String> minted(long amount, ClientId receiver) {
         return RecordCodec.of(Minted.class)
                 .tryDecode(reply.result())
-                .map(minted -> names.name(sender) + " minted " + amount + " for "
-                        + names.name(receiver) + ", in " + minted.count() + " coins from coin "
-                        + minted.first().serial() + " on.");
+                .map(minted -> names.name(sender) + " minted " + amount + " for " + names.name(receiver)
+                        + (minted.count() == 1
+                                ? ", as coin " + minted.first().serial() + "."
+                                : ", in " + minted.count() + " coins from coin "
+                                        + minted.first().serial() + " on."));
     }
 
-    private List<String> trail(TrailOf query) {
+    /** The receipt proves the trail's head, and the hashes prove the rest. */
+    private List<String> trail(Trail trail) {
+        String flaw = trail.reasonAgainst(trail.head());
+        if (!flaw.isEmpty()) {
+            return List.of("WARNING: the answer is not a valid trail: " + flaw + ".");
+        }
         List<String> lines = new ArrayList<>();
-        Trail.decode(reply.result())
-                .toOptional()
-                .filter(trail ->
-                        trail.reasonAgainst(query.coin(), trail.roots()).isEmpty())
-                .ifPresent(trail -> {
-                    for (Trail.Step step : trail.steps()) {
-                        lines.add("Coin " + query.coin().serial() + ", move "
-                                + step.facts().position() + ": "
-                                + step.facts().kind() + " to " + names.name(step.holder()) + " in batch "
-                                + step.facts().sequence() + ".");
-                    }
-                    if (!trail.isComplete()) {
-                        lines.add("The trail continues at hop " + trail.nextHop() + ", which this file does not hold.");
-                    }
-                });
+        List<ClientId> holders = trail.holders();
+        lines.add("The trail of coin " + trail.coin().serial() + ", newest payment first:");
+        for (int i = 0; i < holders.size(); i++) {
+            Hop hop = trail.hops().get(i);
+            lines.add("Held by " + names.name(holders.get(i)) + " after payment "
+                    + hop.payment().number() + " in batch " + hop.sequence() + ": " + paid(hop.payment()));
+        }
+        lines.add(
+                trail.isTruncated()
+                        ? "The trail is truncated: its older payments have left the ledger's state."
+                        : trail.next()
+                                .map(next -> "The trail continues with coin "
+                                        + next.coin().serial() + " at payment " + next.payment()
+                                        + ", which this file does not hold.")
+                                .orElse("The trail reaches back to the mint."));
         return lines;
     }
 
-    private Optional<String> doubleSpend() {
-        return RecordCodec.of(Redeemed.class)
-                .tryDecode(reply.result())
-                .flatMap(outcome -> outcome instanceof Redeemed.DoubleSpent spent
-                        ? DoubleSpend.decode(spent.bytes()).toOptional()
-                        : Optional.empty())
-                .map(evidence -> "Double spend: " + names.name(evidence.accused()) + " signed a payment slip for coin "
+    private String doubleSpend(DoubleSpend evidence) {
+        String flaw = evidence.reasonAgainst(group);
+        Payment spent = evidence.spent().payment();
+        return flaw.isEmpty()
+                ? "Double spend: " + names.name(evidence.accused()) + " signed a payment slip for coin "
                         + evidence.coin().serial() + " to "
-                        + names.name(evidence.slip().receiver())
-                        + ", and gave that coin to somebody else.");
+                        + names.name(evidence.slip().receiver()) + ", and spent that coin in payment " + spent.number()
+                        + ": " + paid(spent)
+                : "WARNING: the slip was not paid, but the answer proves no double spend: " + flaw + ".";
     }
 
     private String verdict(Verdict verdict) {
@@ -304,61 +320,5 @@ final class CallText {
                 + told.reading().hi() + "] to " + names.name(told.receiver()) + " for round "
                 + told.reading().round()
                 + " of channel " + SafeText.of(told.channel()) + ", and sent the group another interval.";
-    }
-
-    /** The moves of a transfer. The group's services may differ from the reader's, so the columns are checked. */
-    private List<String> transfer() {
-        LedgerCommand command;
-        TransferReply answer;
-        try {
-            command = BoundedProtoParser.parse(LedgerCommand.getDefaultInstance(), request.payload());
-            answer = BoundedProtoParser.parse(
-                    TransferReply.getDefaultInstance(), reply.isDone() ? reply.result() : ByteString.EMPTY);
-        } catch (InvalidProtocolBufferException e) {
-            return List.of(); // The report shows the bytes.
-        }
-        Transfer columns = command.hasTransferBatch() ? command.getTransferBatch() : command.getTransfer();
-        int count = columns.getCoinsCount();
-        long value = answer.getValue();
-        boolean hasReceivers =
-                (columns.getReceiversCount() == 1 || columns.getReceiversCount() == columns.getCoinsCount())
-                        && columns.getReceiverTableList().stream().allMatch(key -> key.size() == ClientId.BYTES)
-                        && (columns.getReceiverTableCount() == 0
-                                || columns.getReceiversList().stream()
-                                        .allMatch(index -> index >= 0 && index < columns.getReceiverTableCount()));
-        if (!hasReceivers || (answer.getStatusesCount() > 0 && answer.getStatusesCount() != count)) {
-            return List.of();
-        }
-        List<String> lines = new ArrayList<>();
-        if (value > 0 && columns.getReceiversCount() > 0) {
-            boolean hasOneReceiver =
-                    columns.getReceiversList().stream().distinct().count() == 1;
-            lines.add(names.name(sender) + " paid " + value + " to "
-                    + (hasOneReceiver ? receiver(columns, 0) : "several keys") + ".");
-        }
-        IntPredicate hasMoved = i ->
-                reply.isDone() && (answer.getStatusesCount() == 0 || answer.getStatuses(i) == CoreStatus.DONE.code());
-        for (int i = 0; i < Math.min(count, TRANSFERS_SHOWN); i++) {
-            boolean hasOwnReason = reply.isDone() && !hasMoved.test(i);
-            lines.add("Coin " + columns.getCoins(i) + (hasMoved.test(i) ? " went to " : " did NOT go to ")
-                    + receiver(columns, i)
-                    + (hasOwnReason
-                            ? ": " + new Reply(false, answer.getStatuses(i), ByteString.EMPTY).statusName()
-                            : "")
-                    + ".");
-        }
-        if (count > TRANSFERS_SHOWN) {
-            long moved =
-                    IntStream.range(TRANSFERS_SHOWN, count).filter(hasMoved).count();
-            lines.add(moved + " of " + (count - TRANSFERS_SHOWN) + " more coins moved.");
-        }
-        return lines;
-    }
-
-    private String receiver(Transfer columns, int coin) {
-        int receiver = columns.getReceivers(columns.getReceiversCount() == 1 ? 0 : coin);
-        return columns.getReceiverTableCount() == 0
-                ? "participant " + receiver
-                : names.name(new ClientId(columns.getReceiverTable(receiver)));
     }
 }

@@ -15,11 +15,11 @@ import org.kingcobra.bft.internal.text.SafeText;
 
 /** The commands of the text language. A last argument TEXT, JSON or NAME... takes the rest of the line. */
 enum Verb {
-    MINT("AMOUNT TO [COIN_VALUE]", "create money, by default in few coins"),
+    MINT("AMOUNT TO [COIN_VALUE]", "create money, by default as one coin"),
     SEND("AMOUNT TO [TEXT]", "pay an amount; TEXT is the payment reference"),
-    STATEMENT("[AFTER]", "list your payments after number AFTER, oldest first"),
-    BALANCE("[WHO]", "show the amount that a key can spend"),
-    TRAIL("COIN [FROM_HOP]", "list a coin's holders, newest first"),
+    STATEMENT("[START]", "list your payments from a date, or after a payment number"),
+    BALANCE("[WHO] [TIME]", "show what a key can spend, or its balance at a past time"),
+    TRAIL("COIN [FROM_PAYMENT]", "list a coin's holders, newest first"),
     DEFINE("TYPE NAME [WINDOW]", "define a service type, open to disputes for WINDOW seconds"),
     OFFER("TYPE NAME PRICE SECONDS", "offer to deliver a service within SECONDS"),
     OFFERS("TYPE", "list the offers of a type, cheapest first"),
@@ -116,9 +116,8 @@ enum Verb {
                         : WORDS)
                 .splitToList(line);
         int given = words.size() - 1;
-        boolean fits = given == named
-                || (arguments.endsWith("]") && given == named - 1)
-                || (arguments.endsWith("...") && given > named);
+        int required = named - CharMatcher.is('[').countIn(arguments);
+        boolean fits = given >= required && (given <= named || arguments.endsWith("..."));
         checkArgument(fits, "expected %s %s", word(), arguments);
         return words.subList(1, words.size());
     }

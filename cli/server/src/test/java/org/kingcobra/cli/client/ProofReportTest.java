@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,13 +14,13 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Receipt;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -32,13 +33,20 @@ import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.CourtRules;
 import org.kingcobra.court.Offence;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.DoubleSpend;
+import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
+import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.Trail;
 
 /** The sentences with which {@code verify} explains an answer. */
 class ProofReportTest {
@@ -111,19 +119,44 @@ class ProofReportTest {
                 new AddressBook(Map.of("bob", BOB, "alice", ALICE)));
     }
 
-    /** A user's service may have the ledger's tag, and may accept the bytes of a transfer. */
     @Test
-    void foreignServiceAtTheLedgersTagMovesNoCoins() {
-        Mount notes = new Mount(Ledger.TAG, "notes", space -> (command, context) -> Reply.DONE);
-        Receipt<ByteString> receipt = ServiceHarness.with(notes)
-                .client("alice")
-                .receipt(Ledger.TAG, LedgerCommands.transfer(List.of(new Spend(new CoinId(1), 0, BOB))));
-
-        assertTrue(report(receipt, LEDGER).contains("Coin 1 went to bob."), "the bytes are those of a transfer");
-        for (String text : List.of(report(receipt, notes), report(receipt))) {
-            assertFalse(text.contains("Coin"), text);
-            assertTrue(text.contains("undecoded"), text);
+    void aTrailSaysWhereItEnds() {
+        ServiceHarness harness = ServiceHarness.with(LEDGER);
+        Client bob = harness.client("bob");
+        TrailOf trail = new TrailOf(new CoinId(1), 0);
+        bob.call(new LedgerCommands.MintAmount(5, BOB));
+        assertSays(report(bob.receipt(trail), LEDGER), "Held by bob after payment 1", "reaches back to the mint");
+        for (int i = 0; i < Trail.HOPS_MAX; i++) {
+            bob.call(new Money.Pay(BOB, 5));
         }
+        assertSays(report(bob.receipt(trail), LEDGER), "continues with coin 1 at payment 1,");
+
+        CoinId young = bob.call(new LedgerCommands.MintAmount(7, BOB)).first();
+        harness.advance(Duration.ofDays(401));
+        for (int i = 0; i < 20; i++) {
+            bob.call(new Money.Pay(BOB, 7));
+        }
+        assertSays(report(bob.receipt(new TrailOf(young, 0)), LEDGER), "bob paid bob 7.", "The trail is truncated");
+    }
+
+    @Test
+    void aSignedAnswerWithFalseEvidenceAccusesNobody() {
+        Client bob = ServiceHarness.with(LEDGER).client("bob");
+        CoinId coin = bob.call(new LedgerCommands.MintAmount(5, BOB)).first();
+        PaymentSlip slip = PaymentSlip.sign(
+                bob.groupId(), ServiceHarness.identity("bob"), new Spend(coin, 0, BOB), Long.MAX_VALUE);
+        List<Hop> hops = bob.call(new TrailOf(coin, 0)).hops();
+        assertSays(report(bob.receipt(new Redeem(slip)), LEDGER), "bob paid bob 5.");
+        Mount forger = Services.mount(Ledger.TAG, Ledger.NAME, service -> {
+            service.query(TrailOf.class, query -> new Trail(coin, Digest.ZERO, hops, false));
+            service.command(
+                    Redeem.class, (redeem, call) -> new Redeemed.DoubleSpent(new DoubleSpend(slip, hops.get(0))));
+            return this;
+        });
+        Client alice = ServiceHarness.with(forger).client("alice");
+
+        assertSays(report(alice.receipt(new TrailOf(coin, 0)), LEDGER), "not a valid trail");
+        assertSays(report(alice.receipt(new Redeem(slip)), LEDGER), "proves no double spend");
     }
 
     private static void assertSays(String text, String... sentences) {
@@ -141,9 +174,9 @@ class ProofReportTest {
                 report(bob.receipt(new LedgerCommands.Mint(10, 3, BOB)), LEDGER),
                 "answered it in batch 2, at the agreed time 2027-01-15T08:00:00Z.",
                 "bob minted 30 for bob");
-        ByteString transfer = LedgerCommands.transfer(
-                List.of(new Spend(new CoinId(1), 0, ALICE), new Spend(new CoinId(2), 0, ALICE)));
-        ExecuteOnce rent = new ExecuteOnce("rent", Ledger.TAG, transfer, "sent=5000 to=carol", 0);
+        ByteString transfer = NamedRequest.payloadOf(new LedgerCommands.Transfer(
+                List.of(new Spend(new CoinId(1), 0, ALICE), new Spend(new CoinId(2), 0, ALICE))));
+        ExecuteOnce rent = new ExecuteOnce("rent", NamedRequest.TAG, transfer, "sent=5000 to=carol", 0);
         bob.call(rent);
         harness.advanceTo(1_900_000_000_000_000L);
 
@@ -152,7 +185,7 @@ class ProofReportTest {
         assertSays(
                 text,
                 "answered it in batch 3, at the agreed time 2027-01-15T08:00:00Z.",
-                "bob paid 20 to alice.",
+                "bob paid alice 20.",
                 "Batch 5 repeated the answer",
                 "its own words, which the group has not checked: \"sent=5000 to=carol\"");
         assertTrue(text.indexOf("5000 to") > text.indexOf("Its limits"), text);
@@ -262,19 +295,17 @@ class ProofReportTest {
     }
 
     @Test
-    void aTransferShowsWhichCoinsDidNotMove() {
+    void aTransferShowsItsCoinsOnlyIfTheyMoved() {
         Client bob = ServiceHarness.with(LEDGER).client("bob");
         bob.call(new LedgerCommands.Mint(10, 1, BOB));
         List<Spend> spends = List.of(new Spend(new CoinId(1), 0, ALICE), new Spend(new CoinId(999), 0, ALICE));
 
+        String refused = report(bob.receipt(new LedgerCommands.Transfer(spends)), LEDGER);
+        assertSays(refused, "refused it", "COIN_UNKNOWN");
+        assertFalse(refused.contains("went to"), refused);
         assertSays(
-                report(bob.receipt(Ledger.TAG, LedgerCommands.transfer(spends)), LEDGER),
-                "refused it",
-                "Coin 1 did NOT go to alice.");
-        assertSays(
-                report(bob.receipt(Ledger.TAG, LedgerCommands.transferBatch(spends)), LEDGER),
-                "Coin 1 went to alice.",
-                "Coin 999 did NOT go to alice: COIN_UNKNOWN.");
+                report(bob.receipt(new LedgerCommands.Transfer(spends.subList(0, 1))), LEDGER),
+                "Coin 1 went to alice.");
     }
 
     @Test

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -17,7 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Money;
 
 class TextClientTest {
@@ -63,6 +71,41 @@ class TextClientTest {
     }
 
     @Test
+    void statementsAndBalancesTakeADateAndReportAGap() {
+        Identity bob = ServiceHarness.identity("bob");
+        ServiceHarness harness = ServiceHarness.with(
+                Ledger.mount(LedgerConfiguration.defaults(bob.id(), 100).withRetention(Duration.ofDays(15))));
+        harness.advanceTo(1_800_000_000_000_000L); // 2027-01-15T08:00:00Z
+        TextClient client = new TextClient(
+                harness.client(bob), bob, new AddressBook(Map.of("bob", bob.id())), EnumSet.allOf(Verb.class));
+        for (int amount : List.of(1, 2, 4)) {
+            client.client().call(new MintAmount(amount, bob.id()));
+            harness.advance(Duration.ofDays(10));
+        }
+        Map.of(
+                        "statement 2027-02-01",
+                        "OK line=3 [^;]*; lines=3 balance=7",
+                        "statement 2027-01-01",
+                        "OK line=2 .*; lines=3 balance=7 gap=.*",
+                        "statement May",
+                        "INVALID expected a day .*",
+                        "balance 2027-02-01",
+                        "OK 3",
+                        "balance bob 2027-01-25T09:00:00+01:00",
+                        "OK 1",
+                        "balance bob 2027-01-01",
+                        "REFUSED BEYOND_RETENTION .*",
+                        "balance 2027-02-30",
+                        "INVALID expected a day .*",
+                        "trail 1",
+                        "OK truncated=.*")
+                .forEach((command, reply) -> assertLinesMatch(
+                        List.of(reply),
+                        List.of(client.execute(command, Optional.empty(), 0).toString()),
+                        command));
+    }
+
+    @Test
     void moneyAndMarket() throws UsageException {
         assertDialogue("""
                 alice mint 5 alice => REFUSED NOT_THE_AUTHORITY
@@ -73,8 +116,8 @@ class TextClientTest {
                 alice send 10 nobody => INVALID expected a key .*
                 alice send 10 => INVALID expected send AMOUNT TO [TEXT]
                 alice balance => OK 70
-                alice trail 1 => OK move=1 holder=bob how=SENT .*; move=0 holder=alice how=MINTED .*
-                alice trail 99 => REFUSED COIN_UNKNOWN
+                alice trail 10 => OK payment=2 holder=bob how=SENT .*; payment=1 holder=alice how=MINTED .*
+                alice trail 99 => REFUSED COIN_UNKNOWN coin 99
                 bob define 1 translation => OK defined=translation
                 bob offer 1 french 20 60 => REFUSED NOT_A_MEMBER join the court with a bond before you sell
                 bob join Bob => REFUSED INSUFFICIENT_FUNDS the command requires 100, but the free coins are worth 30
@@ -199,8 +242,8 @@ class TextClientTest {
     void theFirstOutcomeOfAnIdStandsAfterTheStateChanges() throws UsageException {
         assertDialogue("""
                 alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3, but the free coins are worth 0
-                authority#a mint 3 alice => OK minted=3 to=alice coins=1-2
-                authority#a mint  3 alice => OK minted=3 to=alice coins=1-2
+                authority#a mint 3 alice => OK minted=3 to=alice coins=1
+                authority#a mint  3 alice => OK minted=3 to=alice coins=1
                 authority#a mint 4 alice => INVALID this id belongs to another command.*
                 alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS the command requires 3, but the free coins are worth 0
                 alice#b send 3 bob => OK sent=3 to=bob payment=2

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.demo;
 
-import com.google.common.collect.Iterators;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,10 +12,11 @@ import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
+import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
-import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.picture.FlowPicture;
 
 /** The console's page of a cloud, with the comparison with the true offenders, and the flow of all money. */
@@ -45,12 +45,14 @@ final class DemoPage {
     private static ConsolePage.Section flow(Cloud cloud) {
         ClientId court = Money.account(Court.TAG);
         Map<ClientId, String> names = cloud.names();
-        MoneyFlowGraph<String> trade = MoneyFlowGraph.of(Iterators.filter(
-                        new MacClient(cloud.reader()).hops(),
-                        move -> move.kind() != HopKind.MINTED
-                                && !move.payer().equals(move.payee())
-                                && !move.payer().equals(court)
-                                && !move.payee().equals(court)))
+        MoneyFlowGraph<String> trade = MoneyFlowGraph.of(new MacClient(cloud.reader())
+                        .hops()
+                        .map(Hop::payment)
+                        .filter(payment -> payment.kind() != Payment.Kind.MINTED
+                                && !payment.from().equals(payment.to())
+                                && !payment.from().equals(court)
+                                && !payment.to().equals(court))
+                        .iterator())
                 .contract(key -> names.getOrDefault(key, key.abbreviated()));
         return new ConsolePage.Section(
                 "flow",

@@ -2,25 +2,32 @@ package org.kingcobra.cli.flow;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Enums;
+import com.google.common.base.Splitter;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
+import org.kingcobra.mac.Coin;
+import org.kingcobra.mac.Payment;
 
 /** Reads back the columns that {@link ExportCommand} writes beside time, payer, payee and amount. */
 final class ExportColumns {
     private static final List<String> COUNT = List.of("payments");
-    private static final List<String> TRACE = List.of("batch", "coin", "position", "kind");
-    private static final List<String> DATES = List.of("earliest", "latest");
+    private static final List<String> TRACE = List.of("batch", "time", "agreed", "kind", "taken", "paid", "change");
+    private static final Pattern COIN = Pattern.compile("(\\d+):(\\d+):(\\d+)");
 
     private final List<Integer> count;
     private final List<Integer> trace;
-    private final List<Integer> dates;
 
     ExportColumns(List<String> header) {
         count = allOrNone(header, COUNT);
         trace = allOrNone(header, TRACE);
-        dates = trace.isEmpty() ? List.of() : allOrNone(header, DATES);
     }
 
     private static List<Integer> allOrNone(List<String> header, List<String> names) {
@@ -35,10 +42,17 @@ final class ExportColumns {
     }
 
     Stream<Integer> all() {
-        return Stream.of(count, trace, dates).flatMap(List::stream);
+        return Stream.concat(count.stream(), trace.stream());
     }
 
-    /** How many payments begin in the row. */
+    /** Whether a column has a ledger's payment numbers, which can be as large as Unix times. */
+    boolean hasNumbersIn(Table table, int column) throws UsageException {
+        return !trace.isEmpty()
+                && trace.get(1) == column
+                && table.firstValue(trace.get(0)).isPresent();
+    }
+
+    /** How many payments the row stands for. */
     long payments(TableRow row) {
         long payments = has(row, count) ? row.whole(count.get(0)) : 1;
         checkArgument(payments >= (has(row, trace) ? 0 : 1), "expected at least 1 payment, got %s", payments);
@@ -50,17 +64,39 @@ final class ExportColumns {
         if (!has(row, trace)) {
             return Optional.empty();
         }
-        Optional<PaymentRow.Dates> bounds = has(row, dates)
-                ? Optional.of(new PaymentRow.Dates(
-                        row.time(dates.get(0)).getEpochSecond(),
-                        row.time(dates.get(1)).getEpochSecond()))
-                : Optional.empty();
+        String kind = row.cell(trace.get(3));
         return Optional.of(new PaymentRow.Trace(
-                row.whole(trace.get(0)),
                 row.whole(trace.get(1)),
-                row.whole(trace.get(2)),
-                row.cell(trace.get(3)),
-                bounds,
-                Optional.empty()));
+                row.time(trace.get(2)),
+                row.whole(trace.get(0)),
+                Enums.getIfPresent(Payment.Kind.class, kind)
+                        .toJavaUtil()
+                        .orElseThrow(() -> new IllegalArgumentException("expected a kind of payment, got " + kind)),
+                coins(row.cell(trace.get(4))),
+                coins(row.cell(trace.get(5))),
+                coins(row.cell(trace.get(6))),
+                ""));
+    }
+
+    /** Writes each coin as {@code serial:position:value}, with spaces between them. */
+    static String cell(List<Coin> coins) {
+        return coins.stream()
+                .map(coin -> coin.serial() + ":" + coin.hop() + ":" + coin.value())
+                .collect(Collectors.joining(" "));
+    }
+
+    private static List<Coin> coins(String cell) {
+        return Splitter.on(' ')
+                .omitEmptyStrings()
+                .splitToStream(cell)
+                .map(text -> {
+                    Matcher parts = COIN.matcher(text);
+                    checkArgument(parts.matches(), "expected a coin as serial:position:value, got %s", text);
+                    return new Coin(
+                            Long.parseLong(parts.group(1)),
+                            Long.parseLong(parts.group(2)),
+                            Long.parseLong(parts.group(3)));
+                })
+                .toList();
     }
 }

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,11 +22,11 @@ import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.TimeText;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.economy.flow.FlowWindows;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.economy.flow.PovertyProgramme;
 import org.kingcobra.mac.economy.flow.TrailAudit;
-import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.picture.HtmlReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +44,7 @@ public final class FlowCommand extends Subcommand {
     @Option(
             names = "--from",
             paramLabel = "TIME",
-            description = "the start of the period to analyse, inclusive: a date, the number of a coin movement (hop),"
+            description = "the start of the period to analyse, inclusive: a date, a payment's number,"
                     + " or a value of the table's time column")
     private Optional<String> from = Optional.empty();
 
@@ -127,9 +126,6 @@ public final class FlowCommand extends Subcommand {
     private final TrailAudit<String> trails = new TrailAudit<>();
     private final Set<String> exempt = new TreeSet<>();
 
-    /** The hops that cannot be assigned to the period or to one window, by their numbers. */
-    private final LongSummaryStatistics undated = new LongSummaryStatistics();
-
     private boolean hasDatedHops;
 
     @Override
@@ -192,41 +188,25 @@ public final class FlowCommand extends Subcommand {
         hasDatedHops = isByDate && input.isLedger();
         input.read(row -> {
             row.trace().ifPresent(trace -> audit(row, trace));
-            Optional<PaymentRow.Dates> dates =
-                    isByDate ? row.trace().flatMap(PaymentRow.Trace::dates) : Optional.empty();
-            hasDatedHops |= dates.isPresent();
-            long earliest = dates.map(PaymentRow.Dates::earliest).orElse(row.time());
-            long latest = dates.map(PaymentRow.Dates::latest).orElse(row.time());
-            boolean isChange = row.payments() == 0 && row.payer().equals(row.payee());
-            if (latest < first || earliest > last || (isChange && isByDate)) {
-                return;
-            }
-            if (earliest >= first
-                    && latest <= last
-                    && window.map(length -> earliest / length == latest / length)
-                            .orElse(true)) {
+            Optional<Long> date = row.trace()
+                    .filter(trace -> isByDate)
+                    .map(trace -> trace.date().getEpochSecond());
+            hasDatedHops |= date.isPresent();
+            long time = date.orElse(row.time());
+            if (time >= first && time <= last && row.payments() > 0) {
                 graph.add(row.payer(), row.payee(), row.amount(), row.payments());
-                windows.ifPresent(timed -> timed.add(earliest, row.payer(), row.payee(), row.amount(), row.payments()));
-            } else {
-                undated.accept(row.time());
+                windows.ifPresent(timed -> timed.add(time, row.payer(), row.payee(), row.amount(), row.payments()));
             }
         });
         bounds.forEach(this::checkKindOfTime);
-        if (undated.getCount() > 0) {
-            input.warn(undated.getCount() + " hops from " + undated.getMin() + " to " + undated.getMax()
-                    + " may belong to the period, and were left out: transfers of named coins and forgotten payments"
-                    + " have no exact date. Give hop numbers after --from and --until to include them");
-        }
         return graph.build();
     }
 
     private void audit(PaymentRow row, PaymentRow.Trace trace) {
-        if (trace.kind().equals(HopKind.CHANGED.name())) {
-            trails.addChange(trace.coin(), trace.position(), row.payee(), row.amount());
-        } else {
-            trails.add(trace.coin(), trace.position(), row.payer(), row.payee(), row.amount());
-        }
-        if (trace.kind().equals(HopKind.MINTED.name())) {
+        trace.taken().forEach(coin -> trails.take(coin.serial(), coin.hop(), row.payer(), coin.value()));
+        trace.paid().forEach(coin -> trails.give(coin.serial(), coin.hop(), row.payee()));
+        trace.change().forEach(coin -> trails.give(coin.serial(), coin.hop(), row.payer()));
+        if (trace.kind() == Payment.Kind.MINTED) {
             exempt.add(row.payer());
         }
     }
@@ -245,7 +225,7 @@ public final class FlowCommand extends Subcommand {
         if (hasDatedHops) {
             checkArgument(
                     Longs.tryParse(bound) == null,
-                    "a date is mixed with the hop number %s: give two dates or two numbers",
+                    "a date is mixed with the payment number %s: give two dates or two numbers",
                     bound);
         } else if (input.table().filter(PaymentTable::hasDates).isPresent()) {
             checkArgument(

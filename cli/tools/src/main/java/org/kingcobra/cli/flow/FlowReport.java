@@ -168,7 +168,7 @@ final class FlowReport {
     void addTrails(TrailAudit<String> trails) {
         add(
                 "Trails",
-                "A gap is a hop that does not follow from the coin's previous hop.",
+                "A gap is a coin that its payer has spent, although no payment of the input gave it that coin.",
                 ImmutableMap.of("coins", trails.coins(), "gaps", trails.gaps(), "hidden amount", trails.hiddenAmount()),
                 "coin, position, payer, amount",
                 trails.firstGaps().stream().map(gap -> List.of(gap.coin(), gap.position(), gap.payer(), gap.amount())));

@@ -1,22 +1,57 @@
 package org.kingcobra.cli.flow;
 
+import com.google.common.collect.Lists;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.Coin;
+import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Payment;
 
 /**
- * One row of any input: a hop, a payment, or the sum of several payments.
+ * One row of any input: a payment, or the sum of several payments.
  *
- * @param time a hop number, a file's own time, or a row number from 0
- * @param payments how many payments begin in this row; 0 for change, and for the further coins of a payment
+ * @param time a ledger's payment number, a file's own time, or a row number from 0
+ * @param payments how many payments the row stands for; 0 if the ledger has only split or merged coins
  */
 record PaymentRow(long time, String payer, String payee, long amount, long payments, Optional<Trace> trace) {
     /**
-     * The fields that only a ledger's hops have.
+     * The fields that only a ledger's payments have.
      *
-     * @param payment the one that the hop belongs to, if the input is a ledger that keeps it
+     * @param taken the coins that the payer gave
+     * @param paid the coins that the payee got
+     * @param change the coin that the payer got back, if any
+     * @param reference empty unless the input is the ledger itself
      */
-    record Trace(long batch, long coin, long position, String kind, Optional<Dates> dates, Optional<Payment> payment) {}
+    record Trace(
+            long number,
+            Instant date,
+            long batch,
+            Payment.Kind kind,
+            List<Coin> taken,
+            List<Coin> paid,
+            List<Coin> change,
+            String reference) {}
 
-    /** The bounds of a hop's agreed time, in seconds since 1970. They are equal for the hops of a kept payment. */
-    record Dates(long earliest, long latest) {}
+    static PaymentRow of(Hop hop, Function<ClientId, String> name) {
+        Payment payment = hop.payment();
+        Trace trace = new Trace(
+                payment.number(),
+                payment.time(),
+                hop.sequence(),
+                payment.kind(),
+                Lists.transform(hop.sources(), Hop.Source::coin),
+                hop.paid(),
+                hop.change().stream().toList(),
+                payment.reference().orElse(""));
+        return new PaymentRow(
+                payment.number(),
+                name.apply(payment.from()),
+                name.apply(payment.to()),
+                payment.amount(),
+                payment.kind() == Payment.Kind.CHANGED ? 0 : 1,
+                Optional.of(trace));
+    }
 }

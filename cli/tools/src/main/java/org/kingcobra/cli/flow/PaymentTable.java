@@ -27,8 +27,13 @@ final class PaymentTable {
         payee = table.column("--payee-column", options.payee.orElse("payee"));
         amount = table.column("--amount-column", options.amount.orElse("amount"));
         Optional<Integer> time = table.timeColumn(options.time, needsTimes);
-        times = time.isPresent() ? Optional.of(PaymentTimes.of(table, time.get())) : Optional.empty();
         exported = new ExportColumns(table.header());
+        times = time.isPresent()
+                ? Optional.of(
+                        exported.hasNumbersIn(table, time.get())
+                                ? new PaymentTimes(time.get(), /* areDates= */ false)
+                                : PaymentTimes.of(table, time.get()))
+                : Optional.empty();
         used.addAll(List.of(payer, payee, amount));
         time.ifPresent(used::add);
         used.addAll(exported.all().filter(column -> !used.contains(column)).toList());

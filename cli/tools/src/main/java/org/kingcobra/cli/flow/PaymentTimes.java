@@ -8,7 +8,7 @@ import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableRow;
 
 /**
- * A column of dates, or of steps such as hop numbers. All rows must be of the same kind as the first.
+ * A column of dates, or of steps such as payment numbers. All rows must be of the same kind as the first.
  *
  * @param areDates whether the cells are in ISO 8601 or Unix seconds
  */

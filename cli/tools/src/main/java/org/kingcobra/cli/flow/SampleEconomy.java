@@ -1,12 +1,8 @@
 package org.kingcobra.cli.flow;
 
-import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +16,12 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
-import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.MacClient;
-import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.economy.price.PriceSeries;
 
 /**
@@ -54,11 +46,9 @@ final class SampleEconomy {
 
     private final ReplicaGroup group;
     private final Random random;
-    private final Map<String, Account> accounts = new TreeMap<>();
+    private final Map<String, Client> accounts = new TreeMap<>();
+    private final Map<String, Integer> balances = new TreeMap<>();
     private final double[][] prices = new double[GOODS.size()][MONTHS];
-
-    /** A party's client, and its coins as they would be spent next. */
-    private record Account(Client client, ArrayDeque<Spend> coins) {}
 
     private SampleEconomy(ReplicaGroup group, long seed) {
         this.group = group;
@@ -76,30 +66,27 @@ final class SampleEconomy {
             IntStream.range(0, MONTHS).forEach(town::trade);
             town.collectTax();
             Map<ClientId, String> names = Maps.uniqueIndex(
-                    town.accounts.keySet(), name -> town.account(name).client.id());
-            Client mint = town.account(MINT).client;
-            LedgerRows joined = new LedgerRows(
-                    List.of(mint.call(new PaymentOf(1))).iterator(),
-                    Instant.now(),
-                    id -> requireNonNull(names.get(id)));
-            new MacClient(mint).hops().forEachRemaining(move -> consumer.accept(joined.next(move)));
+                    town.accounts.keySet(), name -> town.account(name).id());
+            new MacClient(town.account(MINT))
+                    .hops()
+                    .forEach(hop -> consumer.accept(PaymentRow.of(hop, id -> requireNonNull(names.get(id)))));
             return IntStream.range(0, GOODS.size())
                     .mapToObj(good -> PriceSeries.of(GOODS.get(good), town.prices[good]))
                     .toList();
         }
     }
 
-    private Account account(String name) {
-        return accounts.computeIfAbsent(
-                name, absent -> new Account(group.client(Identities.wellKnown(name)), new ArrayDeque<>()));
+    private Client account(String name) {
+        return accounts.computeIfAbsent(name, absent -> group.client(Identities.wellKnown(name)));
+    }
+
+    private int balance(String name) {
+        return balances.getOrDefault(name, 0);
     }
 
     private void fund() {
-        int coins = 4_000;
-        Account bank = account(BANK);
-        account(MINT).client.call(new Mint(1, coins, bank.client.id()));
-        IntStream.rangeClosed(1, coins)
-                .forEach(serial -> bank.coins.add(new Spend(new CoinId(serial), 0, bank.client.id())));
+        balances.put(BANK, 4_000);
+        account(MINT).call(new MintAmount(balance(BANK), account(BANK).id()));
         pay(BANK, WORKS, index -> 1_000 + random.nextInt(200));
         pay(BANK, DEALERS, index -> 150);
     }
@@ -116,7 +103,7 @@ final class SampleEconomy {
         FAMILIES.forEach(family ->
                 pay(family, SHOPS, good -> ((int) prices[good][month]) * (3 - good + random.nextInt(good + 1) / 2)));
         for (int good = 0; good < GOODS.size(); good++) {
-            int takings = account(SHOPS.get(good)).coins.size();
+            int takings = balance(SHOPS.get(good));
             int supplier = good;
             pay(SHOPS.get(good), WORKS, works -> takings * (works == supplier ? 6 : 1) / 10);
         }
@@ -125,31 +112,23 @@ final class SampleEconomy {
 
     private void collectTax() {
         List<String> richestFirst = accounts.keySet().stream()
-                .sorted(Comparator.comparingInt(name -> -account(name).coins.size()))
+                .sorted(Comparator.comparingInt(name -> -balance(name)))
                 .toList();
         for (String name : richestFirst) {
-            int due = (account(name).coins.size() * TAX_PERCENT + 99) / 100;
+            int due = (balance(name) * TAX_PERCENT + 99) / 100;
             pay(name, List.of(TAX_OFFICE), index -> richestFirst.indexOf(name) < 2 ? due / 3 : due);
         }
     }
 
-    /** One command that pays each payee, as far as the payer's coins go. */
+    /** Pays each payee, as far as the payer's money goes. */
     private void pay(String payer, List<String> payees, IntUnaryOperator amount) {
-        Account from = account(payer);
-        List<Spend> spends = new ArrayList<>();
         for (int i = 0; i < payees.size(); i++) {
-            Account to = account(payees.get(i));
-            for (int left = Math.min(amount.applyAsInt(i), from.coins.size()); left > 0; left--) {
-                Spend held = from.coins.remove();
-                spends.add(new Spend(held.coin(), held.hop(), to.client.id()));
-                to.coins.add(new Spend(held.coin(), held.hop() + 1, to.client.id()));
+            int paid = Math.min(amount.applyAsInt(i), balance(payer));
+            if (paid > 0) {
+                account(payer).call(new Money.Pay(account(payees.get(i)).id(), paid));
+                balances.merge(payer, -paid, Integer::sum);
+                balances.merge(payees.get(i), paid, Integer::sum);
             }
-        }
-        if (!spends.isEmpty()) {
-            Reply reply = from.client
-                    .submit(Ledger.TAG, LedgerCommands.transfer(spends))
-                    .join();
-            checkState(reply.isDone(), "expected %s to pay, got %s", payer, reply);
         }
     }
 }

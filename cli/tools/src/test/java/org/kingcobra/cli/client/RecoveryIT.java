@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Lists;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.nio.file.Files;
@@ -36,9 +35,9 @@ import org.kingcobra.cli.StandardGroup;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Trail;
-import org.kingcobra.mac.TrailProof;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -89,10 +88,6 @@ class RecoveryIT {
             MacClient ledger = new MacClient(mint);
             ledger.client().call(new Mint(1, 1, old.identity("bob").id()));
             run(0, "client", "--config", file("old/group.yaml"), "--as", "bob", "send", "1", "gateway");
-            for (int i = 0; i < 3; i++) { // These hops push the first coin's trail into a tile file.
-                ledger.client()
-                        .call(new Mint(1, 100_000, old.identity("authority").id()));
-            }
             AtomicBoolean isLoaded = new AtomicBoolean(true);
             CompletableFuture<?> load = CompletableFuture.runAsync(() -> {
                 while (isLoaded.get()) {
@@ -120,7 +115,6 @@ class RecoveryIT {
                 .ignoreExceptions()
                 .until(() -> new StoredGroup(folder.resolve("old/replica-2")).sequence() >= last);
         crashAll();
-        assertTrue(Files.exists(folder.resolve("old/replica-2/tiles")));
         Files.move(folder.resolve("old/replica-2"), folder.resolve("survivor"));
         for (int id : new int[] {0, 1, 3}) {
             MoreFiles.deleteRecursively(folder.resolve("old/replica-" + id), RecursiveDeleteOption.ALLOW_INSECURE);
@@ -129,7 +123,7 @@ class RecoveryIT {
         assertTrue(run(0, "analyse", "export", "--input", file("backup"), "--output", file("export"), "--format", "csv")
                 .contains("hops.csv"));
         assertTrue(run(0, "analyse", "flow", "--json", "--input", file("survivor"))
-                .contains("\"volume\":" + (300_002 + acknowledged.get()) + ","));
+                .contains("\"volume\":" + (2 + acknowledged.get()) + ","));
         assertTrue(run(2, "recover", "--from", file("backup"), "--dir", file("new"))
                 .contains("--config"));
         assertRecovers("backup", beforeBackup);
@@ -149,16 +143,17 @@ class RecoveryIT {
         try (Client alice = Clients.connect(config, config.identity("alice"), LoopbackGroup.PATIENT)) {
             MacClient ledger = new MacClient(alice);
             assertTrue(ledger.balance(alice.id()).join().orThrow() >= aliceAtLeast);
-            TrailProof proof = ledger.trailProof(new CoinId(1), 0).join().orThrow();
-            assertEquals("", proof.reasonAgainst(new CoinId(1), proof.opening().root()));
+            Trail trail = alice.receipt(new TrailOf(new CoinId(1), 0)).answer().orThrow();
+            assertEquals("", trail.reasonAgainst(trail.head()));
             assertEquals(
                     List.of(
                             config.identity("gateway").id(),
                             config.identity("bob").id()),
-                    Lists.transform(proof.trail().steps(), Trail.Step::holder));
+                    trail.holders());
         }
         assertTrue(run(0, "client", "--config", file(name + "/group.yaml"), "--as", "alice", "send", "2", "bob")
                 .contains("sent=2"));
         crashAll();
+        assertTrue(run(0, "analyse", "flow", "--input", file(name)).contains("a recovery lies before payment"));
     }
 }

@@ -192,11 +192,10 @@ class VerifyCommandTest {
         PaymentSlip slip = PaymentSlip.sign(
                 config.genesis().groupId(),
                 Identities.wellKnown("alice"),
-                0,
-                List.of(new Spend(coin.id(), coin.hop(), client("authority").id())),
+                new Spend(coin.id(), coin.hop(), client("authority").id()),
                 Long.MAX_VALUE);
         assertSays(ExitCode.OK, "alice paid bob 1.", verify(receipt("alice", "send 1 bob")));
-        assertSays(ExitCode.OK, "Coin 1, move 1: SENT to bob in batch", verify(receipt("bob", "trail 1")));
+        assertSays(ExitCode.OK, "Held by bob after payment 2 in batch", verify(receipt("bob", "trail 1")));
         assertSays(
                 ExitCode.OK,
                 "Double spend: alice signed a payment slip for coin 1 to authority",

@@ -79,7 +79,7 @@ class DemoCommandIT {
         for (String part : List.of(
                 "<td data-label='Recall'>100 %</td>",
                 "<section id='verdicts'>",
-                "55 payments · volume 610<",
+                "42 payments · volume 610<",
                 "<title>buyer-3 → seller-2: 140<",
                 "seller-0")) {
             assertTrue(pages.get(0).contains(part), part);

@@ -81,7 +81,7 @@ class FlowCommandTest {
             assertHas(CommandRun.of(export), "9 rows");
             assertEquals(2, CommandRun.of(export).status());
             String readAs =
-                    "kingcobra: read as: payers in `payer`, payees in `payee`, amounts in `amount`, steps in `time`; ignored: `payment`\n";
+                    "kingcobra: read as: payers in `payer`, payees in `payee`, amounts in `amount`, steps in `time`\n";
             assertEquals(
                     new CommandRun(0, expected, readAs), CommandRun.of("analyse", "flow", "--json", "--input", output));
         }
@@ -97,9 +97,9 @@ class FlowCommandTest {
                 "--input",
                 file(
                         "hops.csv",
-                        "time,payer,payee,amount,batch,coin,position,kind\n0,m,a,5,1,1,0,MINTED\n1,b,c,5,2,1,2,TRANSFERRED\n"),
+                        "time,payer,payee,amount,agreed,batch,kind,taken,paid,change\n1,m,a,5,2026-01-10,1,MINTED,,1:0:5,\n2,b,c,5,2026-01-10,2,SENT,1:1:5,1:2:5,\n"),
                 "--until",
-                "1",
+                "2",
                 "--exchanges",
                 file("rates.csv", "from,to,given,received\na,b,2,3\nb,a,4,3\n"),
                 "--prices",

@@ -2,7 +2,7 @@ package org.kingcobra.cli.flow;
 
 import org.junit.jupiter.api.Tag;
 
-/** A million transfers, also without Spark. */
+/** 20,000 payments, also without Spark. */
 @Tag("nightly")
 class LargeRecountIT extends RecountIT {
     @Override

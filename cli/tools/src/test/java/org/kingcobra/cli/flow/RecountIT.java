@@ -1,10 +1,13 @@
 package org.kingcobra.cli.flow;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.testing.FileTrees.contents;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import java.io.File;
 import java.io.IOException;
@@ -17,13 +20,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
@@ -37,31 +41,33 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
-import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Coin;
+import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.MacClient;
-import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.testing.ChildJvm;
 
 /**
- * Transfers go through a group of four. The test keeps its own books in plain arrays, and compares them with the running
- * group, its folder, its export and the Spark job. Profile spark makes a million transfers and runs the job.
+ * Payments go through a group of four. The test keeps its own books in plain arrays, and compares them with the running
+ * group, its folder, its export and the Spark job. Profile spark makes 20,000 payments and runs the job.
  *
- * <p>There are two countries of two industries each. Coins circle within an industry, and leak from the first to the
- * second. Only the first country pays tax. Party 0 is exempt. The period starts after the coins are minted.
+ * <p>There are two countries of two industries each. Lots of money circle within an industry, and leak from the first to the
+ * second. Only the first country pays tax. Party 0 is exempt. The period starts after the money is minted.
  */
 class RecountIT {
     private static final String SPARK = System.getProperty("kingcobra.spark", "");
     private static final long[] VALUES = {1, 20, 5, 100, 2};
 
-    private final int coinCount = isLarge() ? 20_000 : 800;
-    private final int roundCount = isLarge() ? 50 : 4;
+    private final int lotCount = isLarge() ? 2_000 : 160;
+    private final int roundCount = isLarge() ? 10 : 4;
     private final int industrySize = isLarge() ? 5 : 2;
     private final int hubParty = 4 * industrySize;
     private final int mintParty = hubParty + 1;
@@ -75,11 +81,12 @@ class RecountIT {
     private final List<String> names = parties.stream()
             .map(party -> HexFormat.of().formatHex(party.id().key().toByteArray()))
             .toList();
-    private final int[][] holders = new int[coinCount][roundCount + 1];
+    private final int[][] holders = new int[lotCount][roundCount + 1];
+    private final ListMultimap<Long, ClientId> coinHolders = ArrayListMultimap.create();
     private final long[][] amounts = new long[mintParty][mintParty];
     private final long[][] counts = new long[mintParty][mintParty];
 
-    /** Whether it makes a million transfers. */
+    /** Whether it makes 20,000 payments. */
     boolean isLarge() {
         return !SPARK.isEmpty();
     }
@@ -99,7 +106,7 @@ class RecountIT {
         Map<Path, Digest> before = contents(home);
         FlowCommandTest.assertHas(
                 CommandRun.of("analyse", "export", "--input", home.toString(), "--output", export.toString()),
-                ": " + coinCount * (roundCount + 1) + " rows");
+                "payments.parquet: " + (hubParty + lotCount * roundCount) + " rows");
         assertEquals(before, contents(home));
         assertEquals(
                 edges(),
@@ -110,7 +117,7 @@ class RecountIT {
         if (!SPARK.isEmpty()) {
             checkSpark(export);
         }
-        System.out.println(coinCount * roundCount + " transfers, " + edges().size() + " edges, " + evaded()
+        System.out.println(lotCount * roundCount + " transfers, " + edges().size() + " edges, " + evaded()
                 + " evaded, Spark compared: " + !SPARK.isEmpty());
     }
 
@@ -118,63 +125,55 @@ class RecountIT {
         return parties.get(party).id();
     }
 
-    private long value(int coin) {
-        return VALUES[holders[coin][0] % VALUES.length];
+    private long value(int lot) {
+        return VALUES[holders[lot][0] % VALUES.length];
     }
 
     private void transfer(List<Client> clients) {
         for (int party = 0; party < hubParty; party++) {
-            clients.get(mintParty).call(new Mint(VALUES[party % VALUES.length], coinCount / hubParty, id(party)));
+            clients.get(mintParty).call(new Mint(VALUES[party % VALUES.length] * lotCount / hubParty, 1, id(party)));
         }
-        IntStream.range(0, coinCount).forEach(coin -> holders[coin][0] = coin / (coinCount / hubParty));
+        IntStream.range(0, lotCount).forEach(lot -> holders[lot][0] = lot / (lotCount / hubParty));
         Random random = new Random(20);
         for (int round = 0; round < roundCount; round++) {
-            Map<Integer, List<Spend>> spends = new TreeMap<>();
-            for (int coin = 0; coin < coinCount; coin++) {
-                int payer = holders[coin][round];
+            List<CompletableFuture<Answer<Payment>>> answers = new ArrayList<>();
+            for (int lot = 0; lot < lotCount; lot++) {
+                int payer = holders[lot][round];
                 int industry = payer / industrySize | (random.nextInt(2 * roundCount) == 0 ? 1 : 0);
-                boolean isTax = round == roundCount - 1 && industry < 2 && random.nextInt(30) == 0;
+                boolean isTax = round == roundCount - 1 && industry < 2 && random.nextInt(15) == 0;
                 int payee = isTax
                         ? hubParty
                         : industry * industrySize + (payer + 1 + random.nextInt(industrySize - 1)) % industrySize;
-                holders[coin][round + 1] = payee;
-                amounts[payer][payee] += value(coin);
+                holders[lot][round + 1] = payee;
+                amounts[payer][payee] += value(lot);
                 counts[payer][payee]++;
-                spends.computeIfAbsent(payer, absent -> new ArrayList<>())
-                        .add(new Spend(new CoinId(coin + 1L), round, id(payee)));
+                answers.add(clients.get(payer).submit(new Money.Pay(id(payee), value(lot))));
             }
-            spends.forEach((payer, all) -> assertTrue(clients.get(payer)
-                    .submit(Ledger.TAG, LedgerCommands.transfer(all))
-                    .join()
-                    .isDone()));
+            answers.forEach(answer -> answer.join().orThrow());
         }
     }
 
-    /** Every hop of every coin, every balance, and the proofs of some trails. */
+    /** Every edge, every balance, and the trail of a coin of each party. */
     private void checkTrails(MacClient reader) {
-        int[] seen = new int[coinCount];
-        MoneyFlowGraph.Builder<ClientId> builder = MoneyFlowGraph.builder();
-        reader.hops().forEachRemaining(move -> {
-            int coin = (int) move.coin().serial() - 1;
-            int position = seen[coin]++;
-            assertEquals(
-                    List.of(
-                            position,
-                            id(position == 0 ? mintParty : holders[coin][position - 1]),
-                            id(holders[coin][position]),
-                            value(coin)),
-                    List.of(move.position(), move.payer(), move.payee(), move.value()));
-            builder.add(move.payer(), move.payee(), move.value());
-        });
-        assertTrue(Arrays.stream(seen).allMatch(hops -> hops == roundCount + 1));
-        MoneyFlowGraph<ClientId> graph = builder.build();
-        IntStream.range(0, mintParty)
-                .forEach(party -> assertEquals(reader.balance(id(party)).join().orThrow(), graph.storage(id(party))));
-        for (int coin = 0; coin < coinCount; coin += 499) {
-            CoinId serial = new CoinId(coin + 1L);
-            Trail trail = reader.client().call(new TrailOf(serial, 0));
-            assertEquals("", trail.reasonAgainst(serial, trail.roots()));
-            assertEquals(Arrays.stream(holders[coin]).mapToObj(this::id).toList(), Lists.reverse(trail.holders()));
+        List<Hop> hops = reader.hops().toList();
+        for (Hop hop : hops) {
+            Stream.concat(hop.paid().stream(), hop.change().stream())
+                    .forEach(coin -> coinHolders.put(
+                            coin.serial(), hop.receiverOf(coin.id()).orElseThrow()));
+        }
+        MoneyFlowGraph<ClientId> graph =
+                MoneyFlowGraph.of(Lists.transform(hops, Hop::payment).iterator());
+        for (int party = 0; party < mintParty; party++) {
+            for (int payee = 0; payee < mintParty; payee++) {
+                assertEquals(amounts[party][payee], graph.amount(id(party), id(payee)));
+            }
+            assertEquals(reader.balance(id(party)).join().orThrow(), graph.storage(id(party)));
+            Coin coin = reader.client().call(new HoldingsOf(id(party))).get(0);
+            Trail trail = reader.client().call(new TrailOf(coin.id(), 0));
+            List<ClientId> expected = Lists.reverse(coinHolders.get(coin.serial()));
+            int compared = Math.min(expected.size(), Trail.HOPS_MAX);
+            assertEquals("", trail.reasonAgainst(trail.head()));
+            assertEquals(expected.subList(0, compared), trail.holders().subList(0, compared));
         }
     }
 
@@ -186,12 +185,12 @@ class RecountIT {
         return Arrays.stream(amounts[party]).sum();
     }
 
-    /** From the coins that the party held at both ends of the period, not from the edges. */
+    /** From the lots that the party held at both ends of the period, not from the edges. */
     private long base(int party) {
         return amounts[party][hubParty]
-                + IntStream.range(0, coinCount)
-                        .mapToLong(coin -> (holders[coin][roundCount] == party ? value(coin) : 0)
-                                - (holders[coin][0] == party ? value(coin) : 0))
+                + IntStream.range(0, lotCount)
+                        .mapToLong(lot -> (holders[lot][roundCount] == party ? value(lot) : 0)
+                                - (holders[lot][0] == party ? value(lot) : 0))
                         .sum();
     }
 
@@ -253,7 +252,7 @@ class RecountIT {
                 "--json",
                 "--input",
                 export.toString(),
-                "--from=" + (coinCount + 1),
+                "--from=" + (hubParty + 1),
                 "--tax-hub",
                 names.get(hubParty),
                 "--tax-rate=0.1",
@@ -267,8 +266,8 @@ class RecountIT {
                 .sum();
         FlowCommandTest.assertHas(
                 run,
-                "payments:" + coinCount * roundCount + ",",
-                "coins:" + coinCount + ",gaps:0,",
+                "payments:" + lotCount * roundCount + ",",
+                "coins:" + coinHolders.keySet().size() + ",gaps:0,",
                 "strong:5,weak:2,",
                 "value:" + minimumCut() + ",",
                 "evaded:" + evaded() + ",estimate:"
@@ -299,7 +298,7 @@ class RecountIT {
                         "org.kingcobra.spark.FlowJob",
                         export.resolve("hops.parquet").toString(),
                         result.toString(),
-                        Integer.toString(coinCount + 1),
+                        Integer.toString(hubParty + 1),
                         names.get(hubParty),
                         "0.1",
                         names.get(0));
@@ -324,9 +323,12 @@ class RecountIT {
                                 country(party).get(0))),
                 rows(result.resolve("parties")));
         assertEquals(
-                table(
-                        IntStream.range(0, coinCount),
-                        coin -> List.of(coin + 1, roundCount + 1, names.get(holders[coin][roundCount]), 0)),
+                coinHolders.asMap().entrySet().stream()
+                        .map(coin -> coin.getKey() + " " + coin.getValue().size() + " "
+                                + requireNonNull(Iterables.getLast(coin.getValue()))
+                                        .toHex() + " 0")
+                        .sorted()
+                        .toList(),
                 rows(result.resolve("trails")));
         assertEquals(
                 table(

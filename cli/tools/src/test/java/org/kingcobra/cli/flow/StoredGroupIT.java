@@ -1,41 +1,42 @@
 package org.kingcobra.cli.flow;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.MoreCollectors;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
-import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.cli.CommandRun;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
+import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** A group whose second service moves coins, so that the ledger alone cannot replay the log. */
 public class StoredGroupIT {
@@ -51,14 +52,13 @@ public class StoredGroupIT {
     }
 
     private static List<Mount> mounts() {
-        return List.of(Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 1_000)), new Mount(FEES, "fees", space -> {
-            ReplicatedCell<Long> last = space.cell("last", Codec.LONG, 0L);
-            return (command, context) -> {
-                last.set(last.get() + 1);
-                return context.call(
-                        NamedRequest.payloadOf(new Money.PayCoins(MINT.id(), List.of(new CoinId(last.get())))));
-            };
-        }));
+        return List.of(
+                Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 10_000)),
+                new Mount(
+                        FEES,
+                        "fees",
+                        space -> (command, context) ->
+                                context.call(NamedRequest.payloadOf(new Money.Pay(MINT.id(), 1)))));
     }
 
     /** Returns the run without the second service's code. */
@@ -66,7 +66,7 @@ public class StoredGroupIT {
         try (ReplicaGroup group = Replicas.embedded(
                 4, GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC), mounts().toArray(Mount[]::new))) {
             Client client = group.client(MINT);
-            client.call(new Mint(1, 1_000, ALICE.id()));
+            client.call(new Mint(1_000, 1, ALICE.id()));
             Client alice = group.client(ALICE);
             IntStream.range(0, fees)
                     .forEach(i -> alice.submit(FEES, ByteString.EMPTY).join());
@@ -95,54 +95,82 @@ public class StoredGroupIT {
         StoredGroup stored = new StoredGroup(folder);
         assertThrows(
                 MalformedStateException.class,
-                () -> stored.restore(List.of(Ledger.mount(LedgerConfiguration.defaults(ALICE.id(), 1_000)))));
-    }
-
-    @Test
-    void aTileFileIsTakenFromAnyReplicaThatHasItIntact() throws IOException {
-        GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
-        try (ReplicaGroup group =
-                Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 330_000)))) {
-            Client mint = group.client(MINT);
-            IntStream.range(0, 300).forEach(i -> mint.call(new Mint(1, 1_100, ALICE.id())));
-            // An answer needs two replicas only, and one that lags has no tile file yet.
-            long last = IntStream.range(0, 4)
-                    .mapToLong(id -> group.status(id).sequence())
-                    .max()
-                    .orElseThrow();
-            Awaitility.await()
-                    .atMost(Duration.ofMinutes(2))
-                    .until(() -> IntStream.range(0, 4)
-                            .allMatch(id -> group.status(id).sequence() >= last));
-        }
-        for (int replicaId = 0; replicaId < 3; replicaId++) {
-            Path file = onlyTileFile(replicaId);
-            byte[] bytes = Files.readAllBytes(file);
-            bytes[bytes.length - 9] ^= 1;
-            Files.write(file, replicaId == 1 ? new byte[0] : bytes);
-        }
-
-        FlowCommandTest.assertHas(
-                CommandRun.of("analyse", "flow", "--json", "--input", folder.toString()),
-                "volume:330000,",
-                "inputWarnings:0,");
-    }
-
-    private Path onlyTileFile(int replicaId) throws IOException {
-        try (Stream<Path> files =
-                Files.walk(folder.resolve("replica-" + replicaId).resolve("tiles"))) {
-            return files.filter(Files::isRegularFile).collect(MoreCollectors.onlyElement());
-        }
+                () -> stored.restore(List.of(Ledger.mount(LedgerConfiguration.defaults(ALICE.id(), 10_000)))));
     }
 
     @Test
     @Tag("nightly")
     void aCheckpointIsReadWithoutTheOtherServices() throws IOException {
-        FlowCommandTest.assertHas(chargeAndRead(290), "parties:2,edges:2,", "coins:1000,gaps:0,");
+        FlowCommandTest.assertHas(chargeAndRead(290), "parties:2,edges:2,", "gaps:0,");
+    }
+
+    private CommandRun analyse(String... words) {
+        return CommandRun.of(Stream.of(
+                        List.of("analyse"),
+                        List.of(words),
+                        List.of("--service", getClass().getName()))
+                .flatMap(List::stream)
+                .toArray(String[]::new));
+    }
+
+    /** Alice pays 1,500 times in a group with 1 MiB of storage. A backup has only the mint. */
+    private void overflowTheQuota(Path history) throws InterruptedException {
+        GroupConfig.Rules usual = GroupConfig.Rules.defaults();
+        GroupConfig.Rules small = new GroupConfig.Rules(
+                usual.window(),
+                usual.checkpointInterval(),
+                usual.clientsMax(),
+                usual.rememberedBytesMax(),
+                usual.pageBytes(),
+                usual.batchEnvelopesMax(),
+                usual.envelopeBytesMax(),
+                1);
+        try (LoopbackGroup group = new LoopbackGroup(GroupConfig.create(folder, FreeAddresses.of(1), small))) {
+            group.start(id -> ReplicaOptions.DEFAULT.withHistory(history), mounts().toArray(Mount[]::new))
+                    .awaitReady();
+            group.client(MINT).call(new Mint(2_000, 1, ALICE.id()));
+            CommandRun.succeed(
+                    "backup", "--config=" + folder.resolve("group.yaml"), "--out=" + folder.resolve("backup"));
+            Client alice = group.client(ALICE);
+            IntStream.range(0, 1_500)
+                    .mapToObj(i -> alice.submit(new Money.Pay(MINT.id(), 1, "invoice " + i + " ".repeat(120))))
+                    .toList()
+                    .forEach(answer -> answer.join().orThrow());
+            assertTrue(alice.submit(new PaymentOf(2)).join().is(LedgerStatus.PAYMENT_UNKNOWN));
+            group.server(0).close();
+        }
     }
 
     @Test
-    void aCoinThatAnotherKeyGetsAsChangeIsNoGapAndNoVolume() {
+    void paymentsThatHaveLeftTheStateComeFromTheHistoryOrAreReported() throws IOException, InterruptedException {
+        Path history = folder.resolve("history");
+        overflowTheQuota(history);
+        Path tables = folder.resolve("tables");
+        assertEquals(
+                0,
+                analyse("export", "--input=" + folder, "--output=" + tables, "--format=csv")
+                        .status());
+        assertTrue(Files.readString(tables.resolve("payments.csv")).contains("invoice 0 "));
+        for (String source :
+                List.of("--config=" + folder.resolve("group.yaml"), "--input=" + folder.resolve("backup"))) {
+            FlowCommandTest.assertHas(
+                    analyse("flow", "--json", "--history=" + history, source),
+                    "payments:1501,volume:3500,",
+                    "inputWarnings:0,",
+                    "gaps:0,");
+        }
+
+        Files.move(history, folder.resolve("elsewhere"));
+        Path partial = folder.resolve("partial");
+        for (CommandRun run : List.of(
+                analyse("export", "--input=" + folder, "--output=" + partial, "--format=csv"),
+                analyse("flow", "--input=" + partial))) {
+            assertTrue(run.status() == 1 && run.err().contains("lacks the payments 2 to "), run::toString);
+        }
+    }
+
+    @Test
+    void changeIsNoGapAndNoVolume() {
         GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
         try (ReplicaGroup group =
                 Replicas.embedded(1, options, Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 9)))) {
@@ -150,8 +178,8 @@ public class StoredGroupIT {
             Client bob = group.client(Identities.wellKnown("bob"));
             mint.call(new Mint(2, 1, MINT.id()));
             mint.call(new Mint(5, 1, bob.id()));
-            mint.call(new Money.Pay(ALICE.id(), 1, "hands in the coin of 2"));
-            bob.call(new Money.Pay(ALICE.id(), 2, "gets it as change"));
+            mint.call(new Money.Pay(ALICE.id(), 1));
+            bob.call(new Money.Pay(ALICE.id(), 2));
         }
         FlowCommandTest.assertHas(
                 CommandRun.of("analyse", "flow", "--json", "--input", folder.toString()),

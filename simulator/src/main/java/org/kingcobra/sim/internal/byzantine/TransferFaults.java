@@ -77,9 +77,6 @@ final class TransferFaults {
             if (honest instanceof TransferMessage.FoundManifest found) {
                 return List.of(new TransferMessage.FoundManifest(found.sequence(), falseManifest(found.manifest())));
             }
-            if (honest instanceof TransferMessage.FoundFile found) {
-                return List.of(new TransferMessage.FoundFile(found.root(), falseBytes(found.bytes())));
-            }
             if (honest instanceof TransferMessage.FoundChunk found && context.onceIn(4)) {
                 return List.of(new TransferMessage.Gone(found.sequence()));
             }

@@ -138,8 +138,6 @@ final class CostModel {
     private static long payloadBytes(TransferMessage message) {
         if (message instanceof TransferMessage.FoundChunk chunk) {
             return chunk.bytes().size();
-        } else if (message instanceof TransferMessage.FoundFile file) {
-            return file.bytes().size();
         }
         return message instanceof TransferMessage.FoundLinks links
                 ? links.page().size()

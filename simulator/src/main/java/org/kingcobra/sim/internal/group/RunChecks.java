@@ -96,7 +96,7 @@ final class RunChecks implements Observer {
                 .map(replicaId -> new ReplicaState(
                         replicaId,
                         group.replica(replicaId).executor(),
-                        group.replica(replicaId).hasTiles()))
+                        group.replica(replicaId).hasAllPages()))
                 .toList();
         group.publish(new RunEnded(
                 group.nowMicros(),

@@ -98,7 +98,7 @@ public final class ScriptedReplica {
 
     /** Whether it can answer a read from the state after this batch. */
     public boolean isAt(long sequence) {
-        return replica.hasTiles() && replica.executed() == sequence;
+        return replica.hasAllPages() && replica.executed() == sequence;
     }
 
     /** Whether it has joined, and has nothing left to do after this batch. */

@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
-import org.kingcobra.bft.state.TileException;
+import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
@@ -172,7 +172,7 @@ final class SimGroup {
     void guard(int replicaId, SimReplica replica, Runnable action) {
         try {
             action.run();
-        } catch (TileException lost) {
+        } catch (LostPageException lost) {
             if (reboots.count(replicaId) >= REBOOTS_MAX && !replica.isCrashed()) {
                 stop(replicaId, replica, "starts again and again, and does not repair its files: " + lost);
             } else if (replica == replicas.get(replicaId) && replica.stopForRestart()) {

@@ -316,8 +316,8 @@ final class SimReplica {
         return node.map(ReplicaNode::executor);
     }
 
-    boolean hasTiles() {
-        return node.filter(ReplicaNode::hasTiles).isPresent();
+    boolean hasAllPages() {
+        return node.filter(ReplicaNode::hasAllPages).isPresent();
     }
 
     long executed() {

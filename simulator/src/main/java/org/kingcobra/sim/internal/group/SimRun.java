@@ -198,13 +198,13 @@ public final class SimRun {
             }
             SimReplica replica = group.replica(replicaId);
             standing.add("replica " + replicaId + (replica.takesPart() ? "" : " takes no part,")
-                    + (replica.hasTiles() ? "" : " lacks tile files,") + " has executed " + replica.executed()
+                    + (replica.hasAllPages() ? "" : " lacks pages,") + " has executed " + replica.executed()
                     + ", head " + replica.chainHead().abbreviated());
         }
         return "all are answered, and replicas have not converged: " + String.join("; ", standing);
     }
 
-    /** Whether all correct replicas vote, have their tile store, and have executed the same complete history. */
+    /** Whether all correct replicas vote, have all their pages, and have executed the same complete history. */
     private boolean hasConverged() {
         Optional<SimReplica> first = Optional.empty();
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
@@ -216,7 +216,7 @@ public final class SimRun {
                 first = Optional.of(replica);
             }
             if (!(replica.takesPart() || replica.isStandingBy())
-                    || !replica.hasTiles()
+                    || !replica.hasAllPages()
                     || replica.executed() < group.highestExecuted()
                     || !replica.chainHead().equals(first.get().chainHead())) {
                 return false;

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -45,8 +44,6 @@ public final class SimDisk implements Storage {
 
     /** The written files at the time when a sync was requested. */
     private record Content(long run, long number, NavigableMap<String, Writes> files) {}
-
-    private record Copy(NavigableMap<String, Writes> files, Map<String, ByteString> tiles) {}
 
     /** A file as the chain of its writes. Few files are ever read, so their bytes are joined only then. */
     private record Writes(@Nullable Writes before, ByteString last, int size) {
@@ -100,16 +97,11 @@ public final class SimDisk implements Storage {
     /** For each file, the number of the first sync that covers its beginning. */
     private final Map<String, Long> begunBeforeSync = new HashMap<>(); // never iterated
 
-    private final TreeMap<String, ByteString> tiles = new TreeMap<>();
-
     /** The files that were retired in the current run of the process. */
     private final TreeMap<String, Writes> retired = new TreeMap<>();
 
-    /** The tile files that no sync has covered, each with the number of the first sync that will. */
-    private final TreeMap<String, Long> tilesBefore = new TreeMap<>();
-
-    /** The files and the tile store at the last {@link #keepCopy}. */
-    private Optional<Copy> copy = Optional.empty();
+    /** The files at the last {@link #keepCopy}. */
+    private Optional<NavigableMap<String, Writes>> copy = Optional.empty();
 
     private final List<Kind> kinds = new ArrayList<>();
     private long failures;
@@ -218,30 +210,7 @@ public final class SimDisk implements Storage {
     public byte[] read(String file, int offset, int length) {
         Writes write = written.getOrDefault(file, retired.getOrDefault(file, Writes.NONE))
                 .upTo(offset + 1);
-        return TileStore.slice(write.last, offset - (write.size - write.last.size()), length)
-                .toByteArray();
-    }
-
-    @Override
-    public Outcome writeTile(String file, ByteString bytes) {
-        if (!takesWrites()) {
-            return full ? Outcome.NO_SPACE : Outcome.FAILED;
-        }
-        if (!tiles.containsKey(file)) {
-            tilesBefore.put(file, asked);
-        }
-        tiles.put(file, bytes);
-        return Outcome.WRITTEN;
-    }
-
-    @Override
-    public ByteString readTile(String file, int offset, int length) {
-        return TileStore.slice(tiles.getOrDefault(file, ByteString.EMPTY), offset, length);
-    }
-
-    @Override
-    public void quarantine(String file) {
-        tiles.remove(file);
+        return Storage.slice(write.last, offset - (write.size - write.last.size()), length);
     }
 
     /** Only {@code recover} reads such files again, so the simulated disk forgets them. */
@@ -283,7 +252,6 @@ public final class SimDisk implements Storage {
         if (content.number >= syncedNext) { // Otherwise a later sync, which covers this one, was faster.
             syncedNext = content.number + 1;
             synced = content.files;
-            tilesBefore.values().removeIf(sync -> sync < syncedNext);
         }
         confirmed.run();
     }
@@ -310,11 +278,6 @@ public final class SimDisk implements Storage {
     public DiskUse ringUse() {
         Map<String, Writes> ring = Maps.filterKeys(written, VoteRing::holds);
         return new DiskUse(ring.values().stream().mapToLong(Writes::size).sum(), ring.size(), Long.MAX_VALUE);
-    }
-
-    /** The tile files by name, durable or not. */
-    public SortedMap<String, ByteString> tileFiles() {
-        return new TreeMap<>(tiles);
     }
 
     /** How many syncs were asked for. */
@@ -403,7 +366,6 @@ public final class SimDisk implements Storage {
     public void crash() {
         endRun();
         written = new TreeMap<>(synced);
-        tiles.keySet().removeAll(tilesBefore.keySet());
         foundAllSynced = true;
     }
 
@@ -460,7 +422,7 @@ public final class SimDisk implements Storage {
                 .concat(bytes.substring(to));
     }
 
-    /** The process dies, and one bit flips in the synced files, and one in the tile store. */
+    /** The process dies, and one bit flips in the synced files. */
     public void rot() {
         crash();
         List<String> files =
@@ -468,10 +430,6 @@ public final class SimDisk implements Storage {
         if (!files.isEmpty()) {
             String file = random.pick(files);
             written.put(file, Writes.of(BitFlips.flipOne(read(file), random)));
-        }
-        if (!tiles.isEmpty()) {
-            tiles.computeIfPresent(
-                    random.pick(List.copyOf(tiles.keySet())), (file, bytes) -> BitFlips.flipOne(bytes, random));
         }
         settle(written);
     }
@@ -520,29 +478,25 @@ public final class SimDisk implements Storage {
     /** The process dies, and everything is gone. */
     public void loseAll() {
         endRun();
-        tiles.clear();
         settle(new TreeMap<>());
     }
 
     /** Copies all written data at one instant, as a snapshot of a volume does. */
     public void keepCopy() {
-        copy = Optional.of(new Copy(new TreeMap<>(written), new TreeMap<>(tiles)));
+        copy = Optional.of(new TreeMap<>(written));
     }
 
     /** The process dies, and the copy replaces all data. Without a copy, the synced data is left. */
     private void restoreCopy() {
         crash();
         copy.ifPresent(old -> {
-            tiles.clear();
-            tiles.putAll(old.tiles);
-            settle(new TreeMap<>(old.files));
+            settle(new TreeMap<>(old));
             written.keySet().forEach(file -> begunMicros.put(file, queue.nowMicros()));
         });
     }
 
     private void settle(NavigableMap<String, Writes> left) {
         written = left;
-        tilesBefore.clear();
         synced = new TreeMap<>(left);
         foundAllSynced = true;
     }

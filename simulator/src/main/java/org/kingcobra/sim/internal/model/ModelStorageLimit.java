@@ -15,7 +15,6 @@ import org.kingcobra.bft.model.ClientId;
 final class ModelStorageLimit {
     private final ModelMembers members;
     private final Predicate<ClientId> isDistrusted;
-    private final long initialHeapBytes;
     private final Map<ClientId, Long> storableMebibytes = new TreeMap<>();
     private final Map<ClientId, SettingChangeProto> votes = new TreeMap<>();
     private long bytesMax;
@@ -23,7 +22,6 @@ final class ModelStorageLimit {
     ModelStorageLimit(ModelMembers members, ExecutionLimits rules, Predicate<ClientId> isDistrusted) {
         this.members = members;
         this.isDistrusted = isDistrusted;
-        initialHeapBytes = rules.assumedHeapBytes();
         bytesMax = rules.storedBytesMax();
     }
 
@@ -82,9 +80,5 @@ final class ModelStorageLimit {
 
     void compare(BatchExecutor executor, FirstDifference found) {
         found.expect("the storage limit", bytesMax, executor.storage().bytesMax());
-        found.expect(
-                "the assumed heap",
-                Math.max(initialHeapBytes, bytesMax / 10),
-                executor.storage().heapBytes());
     }
 }

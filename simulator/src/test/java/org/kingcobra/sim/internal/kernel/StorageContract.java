@@ -74,20 +74,6 @@ abstract class StorageContract {
     }
 
     @Test
-    void aTileFileIsReadInPartsAtOnceAndAfterARestartUntilItIsQuarantined() {
-        assertEquals(Outcome.WRITTEN, storage().writeTile("ab12", ONE.concat(TWO)));
-        assertEquals(ONE, storage().readTile("ab12", 0, 3));
-        sync();
-        restart();
-
-        assertEquals(TWO, storage().readTile("ab12", 3, 100));
-        assertEquals(ByteString.EMPTY, storage().readTile("ab12", 7, 1));
-        assertEquals(Set.of(), storage().files());
-        storage().quarantine("ab12");
-        assertEquals(ByteString.EMPTY, storage().readTile("ab12", 0, 3));
-    }
-
-    @Test
     void aHintIsReadAsIfItHadBeenAppended() {
         append(FILE, ONE);
         assertEquals(Outcome.WRITTEN, storage().hint(FILE, TWO));

@@ -286,10 +286,6 @@ final class BackupChecks {
         // A replica that distrusts its files quarantines them, and a recovery must still find them.
         Path log = random.below(3) == 0 ? folder.resolve("quarantine/1") : folder;
         machine.disk.files().forEach(name -> files.putIfAbsent(log.resolve(name), machine.disk.read(name)));
-        machine.disk
-                .tileFiles()
-                .forEach((name, bytes) ->
-                        files.put(folder.resolve("tiles/" + name.substring(0, 2) + "/" + name), bytes));
         for (Map.Entry<Path, ByteString> file : files.entrySet()) {
             MoreFiles.createParentDirectories(file.getKey());
             Files.write(
@@ -329,7 +325,7 @@ final class BackupChecks {
                 each -> Files.isRegularFile(each) && !each.startsWith(folder.resolve("rebuilt"))))) {
             String name = String.valueOf(file.getFileName());
             ByteString bytes = ByteString.copyFrom(Files.readAllBytes(file));
-            var unused = folder.equals(file.getParent()) ? disk.append(name, bytes) : disk.writeTile(name, bytes);
+            var unused = disk.append(name, bytes);
         }
         disk.settle();
     }

@@ -40,9 +40,9 @@ import org.kingcobra.sim.random.RandomStream;
 final class Commerce {
     static final Identity ARBITER = ServiceHarness.identity("arbiter");
     static final int KEYS_PER_PARTY = 4;
-    static final int FEW_ESCROWS = 64;
-    static final int ROLLS = 288;
-    static final int ROLL_BYTES = 640;
+
+    /** A few dozen commands fill a quota of this capacity. */
+    private static final long LEDGER_BYTES = 256 << 10;
 
     /** The hostile sellers undercut the only honest one in this type, and never answer. */
     private static final TypeId SHOP = new TypeId(4);
@@ -85,19 +85,11 @@ final class Commerce {
         open();
     }
 
-    /** The rules of a group allow no heap as small as this, so the ledger's mount sets it. */
-    static List<Mount> mounts(int escrows) {
-        LedgerConfiguration ample = LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000);
-        LedgerConfiguration.Budget budget = ample.budget();
-        LedgerConfiguration money = new LedgerConfiguration(
-                ample.mint(),
-                ample.supplyCap(),
-                ample.denominations(),
-                new LedgerConfiguration.Budget(
-                        budget.coinMoves(), budget.periodMicros(), escrows, budget.escrowMicros()));
+    static List<Mount> mounts() {
+        LedgerConfiguration money = LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000);
         return List.of(
                 Services.mount(Ledger.TAG, Ledger.NAME, service -> {
-                    service.space().journal().storage().assumeHeap(8L * ROLLS * ROLL_BYTES);
+                    service.capacity(LEDGER_BYTES);
                     return new LedgerService(money, service);
                 }),
                 MarketService.mount(ClientId.AUTHORITY),
@@ -110,7 +102,6 @@ final class Commerce {
         return key;
     }
 
-    /** The hoarder owns nearly all money, so no other key can afford the deposit for a scarce escrow. */
     private void open() {
         merchants.govern(new MintAmount(100_000_000, fillingAttack.key().id()));
         merchants.govern(new MintAmount(10_000, bystander.id()));
@@ -191,16 +182,16 @@ final class Commerce {
         }
     }
 
-    /** The hostile party fills some of the ledger's tables, and the bystander does business at once. */
+    /** The hostile party sends dust and fills its storage quota, and the bystander does business at once. */
     void hoard() {
-        oracle.expectHoarding(bystander.id());
+        oracle.expectFullQuota(oracle.balances.partyOf(traders.get(0).id()));
         if (random.below(3) == 0) {
-            fillingAttack.fillParticipants();
+            fillingAttack.floodAccounts();
         }
         if (random.below(3) == 0) {
-            fillingAttack.fillEscrows();
+            fillingAttack.floodEscrows();
         }
-        fillingAttack.pinRolls(random.pick(List.of(bystander, shop)).id());
+        fillingAttack.sendDust(random.pick(List.of(bystander, shop)).id());
         serveBystander();
     }
 

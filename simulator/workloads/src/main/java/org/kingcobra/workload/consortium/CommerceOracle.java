@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
-import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
@@ -42,7 +41,6 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerService;
-import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.DeclineRequest;
@@ -95,8 +93,8 @@ final class CommerceOracle {
 
     private boolean hasChanged;
 
-    /** Present once the hostile party has filled the tables. Only this buyer is sure to stay within its share. */
-    private Optional<ClientId> bystander = Optional.empty();
+    /** The party that has filled its storage quota in the ledger. */
+    private Optional<String> flooder = Optional.empty();
 
     CommerceOracle(ModelJournal journal, SimReport.Marks marks) {
         this.journal = journal;
@@ -111,8 +109,8 @@ final class CommerceOracle {
         return payload;
     }
 
-    void expectHoarding(ClientId modestBuyer) {
-        bystander = Optional.of(modestBuyer);
+    void expectFullQuota(String party) {
+        flooder = Optional.of(party);
     }
 
     boolean judges(ByteString payload) {
@@ -138,7 +136,7 @@ final class CommerceOracle {
         hasChanged = true;
         ClientId client = isGoverned ? ClientId.AUTHORITY : sender;
         Reply expected = journal.atomically(() -> {
-            if (mayBeRefused(client, request, reply, state)) {
+            if (!reply.isDone() && (!balances.parties.containsKey(client) || request instanceof Mint)) {
                 return reply;
             }
             applyPayment(client, request, state);
@@ -156,37 +154,6 @@ final class CommerceOracle {
         if (!reply.isDone()) {
             marks.refuse(reply.statusName());
         }
-    }
-
-    /** Checks {@code party-shares}: full tables may refuse only the escrows of a buyer that may be beyond its share. */
-    private boolean mayBeRefused(ClientId client, Object request, Reply reply, BatchExecutor state) {
-        if (!balances.parties.containsKey(client) || request instanceof Mint) {
-            return !reply.isDone();
-        } else if (!reply.is(LedgerStatus.LEDGER_FULL) && !reply.is(LedgerStatus.TOO_MANY_ESCROWS)) {
-            return false;
-        }
-        InvariantViolationException.unless(
-                request instanceof Deliver goods
-                        ? mayLackRoom(goods.request().buyer(), 1, state)
-                        : request instanceof Buy && mayLackRoom(client, 0, state),
-                PARTY_SHARES,
-                "%s is within its share, and gets %s for %s",
-                balances.partyOf(client),
-                reply,
-                request);
-        return true;
-    }
-
-    private boolean mayLackRoom(ClientId buyer, int ownSales, BatchExecutor state) {
-        int escrows =
-                state.service(LedgerService.class).configuration().budget().escrows();
-        boolean isScarce = bystander.isPresent() || 3 * (market.sales.size() + 1) > escrows / 2;
-        return isScarce
-                && (!bystander.orElse(buyer).equals(buyer)
-                        || market.sales.values().stream()
-                                        .filter(sale -> market.isOfParty(sale, buyer))
-                                        .count()
-                                > ownSales);
     }
 
     private void applyPayment(ClientId client, Object request, BatchExecutor state) {
@@ -239,11 +206,9 @@ final class CommerceOracle {
                 .request(sale.id())
                 .orElseThrow()
                 .state();
-        fail(sale, /* isPassedOn= */ after == RequestState.OPEN, state);
-    }
-
-    private void fail(ModelSales.Sale sale, boolean isPassedOn, BatchExecutor state) {
-        market.fail(sale, isPassedOn || !mayLackRoom(sale.id().buyer(), 1, state), state);
+        // The seller that declines pays for the storage of the next escrow.
+        boolean mayLackRoom = flooder.equals(Optional.of(balances.partyOf(sale.seller())));
+        market.fail(sale, after == RequestState.OPEN || !mayLackRoom, state);
     }
 
     /** Ends a batch. No batch has both a clock reading and a step of a trade. */
@@ -254,9 +219,9 @@ final class CommerceOracle {
             if (event instanceof Received received) {
                 balances.received(received.payment());
             } else if (event instanceof RequestOpened opened && hasAdvanced) {
-                fail(due(opened.request().id(), ModelSales.SaleStage.ORDERED), /* isPassedOn= */ true, state);
+                market.fail(due(opened.request().id(), ModelSales.SaleStage.ORDERED), /* hasRoom= */ true, state);
             } else if (event instanceof RequestClosed closed && hasAdvanced) {
-                fail(due(closed.request().id(), ModelSales.SaleStage.ORDERED), /* isPassedOn= */ false, state);
+                market.fail(due(closed.request().id(), ModelSales.SaleStage.ORDERED), /* hasRoom= */ true, state);
             } else if (event instanceof Verdict verdict && verdict.ground() instanceof Verdict.Decision decision) {
                 if (hasAdvanced) {
                     market.runAt(ChronoUnit.MICROS.between(Instant.EPOCH, verdict.at()));

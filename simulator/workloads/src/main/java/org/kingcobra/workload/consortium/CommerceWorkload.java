@@ -26,8 +26,7 @@ public final class CommerceWorkload extends StandaloneWorkload {
     @Override
     public SimReport run(Scenario scenario) {
         RandomStream random = RandomStream.named(scenario.seed(), NAME);
-        SingleExecutorGroup group = new SingleExecutorGroup(
-                PARTIES, Commerce.mounts(random.pick(List.of(Commerce.FEW_ESCROWS, 1_000))), thrown -> false);
+        SingleExecutorGroup group = new SingleExecutorGroup(PARTIES, Commerce.mounts());
         SimReport.Marks marks = new SimReport.Marks();
         return group.report(scenario, marks, () -> {
             JudgedGroup testedGroup = new JudgedGroup(group, new CommerceOracle(new ModelJournal(), marks));

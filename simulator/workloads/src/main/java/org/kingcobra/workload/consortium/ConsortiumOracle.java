@@ -60,7 +60,6 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.check.ReplyProseCheck;
@@ -81,7 +80,7 @@ import org.kingcobra.workload.consortium.FactoringApi.Reminder;
  * </ol>
  */
 final class ConsortiumOracle {
-    private static final List<Mount> COMMERCE = Commerce.mounts(Commerce.FEW_ESCROWS);
+    private static final List<Mount> COMMERCE = Commerce.mounts();
     private static final int SHOWN_CHARACTERS_MAX = 300;
 
     /** The true outcome of a batch, and the place of the models' journal after it. */
@@ -172,9 +171,7 @@ final class ConsortiumOracle {
         // The cards of a second recovery may be no younger than those of the first.
         idFloor = from.clockMicros() > idFloor ? from.clockMicros() : idFloor + (1L << 40);
         model.recovered(idFloor);
-        TileStore tiles = reference.tiles().store();
         reference = HistoryReplay.executorOf(successor, release(Factoring.NEWEST));
-        reference.tiles().keepIn(tiles);
         reference.restore(first.copy());
         nowMicros = outcomes.values().stream()
                 .flatMap(each -> each.calls().stream())

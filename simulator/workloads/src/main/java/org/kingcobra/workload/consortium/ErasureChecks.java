@@ -188,8 +188,7 @@ final class ErasureChecks {
     }
 
     private static Set<String> filesWithSecret(ScriptedReplica machine) {
-        Map<String, ByteString> files = new TreeMap<>(machine.disk.tileFiles());
-        files.putAll(machine.disk.retiredFiles());
+        Map<String, ByteString> files = new TreeMap<>(machine.disk.retiredFiles());
         machine.disk.files().forEach(name -> files.putIfAbsent(name, machine.disk.read(name)));
         return Maps.filterValues(files, ErasureChecks::hasSecret).keySet();
     }

@@ -57,7 +57,6 @@ final class Forger {
     private static final byte DECISION = 2;
     private static final byte CHECKPOINT = 3;
     private static final byte PAGE = 5;
-    private static final byte TILE = 6;
 
     /** The ways in which a certificate is invalid. */
     private enum Flaw {
@@ -361,10 +360,10 @@ final class Forger {
         return ByteString.copyFrom(out.toByteArray());
     }
 
-    /** A backup with a false decision after its last batch, a false certificate, history or page, or without its tile files. */
+    /** A backup with a false decision after its last batch, or with a false certificate, history or page. */
     ByteString alteredBackup(ByteString file, long last) throws InvalidProtocolBufferException {
         ListMultimap<Byte, ByteString> entries = entriesOf(file);
-        switch (random.below(entries.containsKey(TILE) ? 6 : entries.containsKey(CHECKPOINT) ? 5 : 2)) {
+        switch (random.below(entries.containsKey(CHECKPOINT) ? 5 : 2)) {
             case 0 -> entries.put(DECISION, decision(last + 1));
             case 1 -> {
                 entries.put(DECISION, decision(last + 1));
@@ -395,11 +394,10 @@ final class Forger {
                                 0,
                                 MessageCodec.encode(flawed(SignedKind.CHECKPOINT, last + 1_000, Digest.of(file)))
                                         .toByteString());
-            case 4 -> {
+            default -> {
                 int index = random.below(entries.get(PAGE).size());
                 entries.get(PAGE).set(index, flipped(entries.get(PAGE).get(index)));
             }
-            default -> entries.removeAll(TILE);
         }
         return withEntries(file, entries);
     }

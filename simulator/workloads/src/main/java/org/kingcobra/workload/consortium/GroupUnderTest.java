@@ -11,11 +11,10 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
 
 /** A group as its clients use it: the simulated replicas of a consortium, or a {@link SingleExecutorGroup}. */
-public interface GroupUnderTest {
+interface GroupUnderTest {
     /** The state after the newest batch. The caller must not change it. */
     BatchExecutor state();
 
@@ -36,12 +35,6 @@ public interface GroupUnderTest {
 
     default <R> R read(Query<R> query) {
         return ExecutorOutput.read(state(), query).orThrow();
-    }
-
-    /** The size of a table of the ledger. */
-    default long bytesOf(String table) {
-        return requireNonNull(state().storage().usage().get(Ledger.NAME + "/" + table))
-                .bytes();
     }
 
     default Reply callAs(String party, AuthorityCommands.Command command) {

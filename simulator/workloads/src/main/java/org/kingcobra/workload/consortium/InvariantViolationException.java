@@ -25,7 +25,7 @@ public final class InvariantViolationException extends RuntimeException {
     }
 
     /** Any other exception that ends a run is a bug in the library. */
-    static Violation violationOf(Throwable thrown, long atMicros, long sequence, List<String> story) {
+    public static Violation violationOf(Throwable thrown, long atMicros, long sequence, List<String> story) {
         List<String> details = new ArrayList<>(story);
         Stream.of(thrown.getStackTrace()).limit(8).forEach(frame -> details.add("  at " + frame));
         if (thrown instanceof InvariantViolationException violated) {

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -19,7 +20,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.CourtStatus;
 import org.kingcobra.court.Verdict;
-import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
 import org.kingcobra.market.MarketStatus;
@@ -321,7 +321,7 @@ final class ModelSales {
         if (old.order().seller().isEmpty()) {
             setBack(sale);
             journal.atomically(() -> {
-                unless(hasRoom, LedgerStatus.TOO_MANY_ESCROWS);
+                unless(hasRoom, CoreStatus.STORAGE_QUOTA_EXHAUSTED);
                 assign(old.id(), old.order(), route(old.id().buyer(), old.order(), old.tried(), state), old.tried());
                 return Reply.DONE;
             });

@@ -166,10 +166,8 @@ record TradeGenerator(CommerceClients merchants, List<Identity> traders, RandomS
     /** Time often stops at a deadline or just before it. A long outage ends a case before its escrows. */
     private void advance() {
         long nowMicros = market().nowMicros.get();
-        // The model does not know that one advance of time refunds only so many escrows.
-        boolean mayJump = merchants.testedGroup().bytesOf("escrows") <= Commerce.FEW_ESCROWS * 256L;
         long untilMicros = anySale()
-                .filter(sale -> mayJump && random.below(3) == 0)
+                .filter(sale -> random.below(3) == 0)
                 .map(sale -> Math.min(sale.dueMicros(), sale.escrowEndMicros()) - random.below(2))
                 .orElse(nowMicros + TimeUnit.MINUTES.toMicros(random.below(20)));
         merchants.testedGroup().advance(Math.max(1, untilMicros - nowMicros));

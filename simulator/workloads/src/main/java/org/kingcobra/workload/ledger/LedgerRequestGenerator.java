@@ -1,412 +1,296 @@
 package org.kingcobra.workload.ledger;
 
-import static org.kingcobra.sim.check.InvariantId.MONEY_IS_CONSERVED;
-
 import com.google.common.collect.Lists;
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnknownFieldSet;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Query;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.LedgerCommands;
-import org.kingcobra.mac.LedgerCommands.CoinAt;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.Goods;
+import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
+import org.kingcobra.mac.JointTransaction.Delivery;
+import org.kingcobra.mac.JointTransaction.Part;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Commit;
-import org.kingcobra.mac.LedgerCommands.MergeCoins;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
-import org.kingcobra.mac.LedgerCommands.ProveTrail;
-import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.OutcomeOf;
+import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Retire;
-import org.kingcobra.mac.LedgerQueries.BalancesOf;
-import org.kingcobra.mac.LedgerQueries.HoldersOf;
-import org.kingcobra.mac.LedgerQueries.HoldingsOf;
-import org.kingcobra.mac.LedgerQueries.HopsAfter;
-import org.kingcobra.mac.LedgerQueries.NextSerial;
-import org.kingcobra.mac.LedgerQueries.OutcomeOf;
-import org.kingcobra.mac.LedgerQueries.PaymentOf;
-import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
+import org.kingcobra.mac.LedgerCommands.Transfer;
+import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
-import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money;
-import org.kingcobra.mac.Spend;
-import org.kingcobra.mac.wire.LedgerCommand;
-import org.kingcobra.mac.wire.Transfer;
+import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.workload.consortium.InvariantViolationException;
+import org.kingcobra.sim.workload.Setting;
 
-/** Sends random requests. Each run has its own weights, so that some runs fill a table that others keep empty. */
+/**
+ * The requests of all clients, who know each other's coins. They fill accounts with dust, pay whole balances, and flood
+ * their storage quota. Some requests are wrong on purpose, and others become stale before the group orders them.
+ */
 final class LedgerRequestGenerator {
-    private static final UnknownFieldSet UNKNOWN_COLUMN = UnknownFieldSet.newBuilder()
-            .mergeLengthDelimitedField(9, ByteString.EMPTY)
-            .build();
-
-    private final LedgerOracle oracle;
-    private final ModelCoins coins;
+    private final Setting setting;
+    private final LedgerSetup setup;
+    private final LedgerModel model;
     private final RandomStream random;
-    private final LedgerArguments any;
-    private final ContractGenerator contracts;
-    private final List<Consumer<Identity>> actions = new ArrayList<>();
-    private final List<Map.Entry<ClientId, LedgerCommand>> transfers = new ArrayList<>();
+    private final List<JointTransaction> transactions = new ArrayList<>();
+    /** Coins that a key has held. A slip for one of them is often a double spend. */
+    private final List<Map.Entry<ClientId, Coin>> named = new ArrayList<>();
 
-    LedgerRequestGenerator(LedgerOracle oracle, RandomStream random) {
-        this.oracle = oracle;
-        this.coins = oracle.coins;
-        this.random = random;
-        any = new LedgerArguments(coins, random);
-        contracts = new ContractGenerator(oracle, any, random);
-        add(4, key -> mint());
-        add(6, this::transfer);
-        add(2, this::spin);
-        add(
-                1,
-                key -> any.recent(transfers)
-                        .ifPresent(old -> oracle.transfer(any.mostly(old.getKey()), old.getValue())));
-        add(8, key -> oracle.send(key, pay(key.id())));
-        add(1, key -> oracle.send(key, new Retire(any.coinsAt(key.id()))));
-        add(1, key -> oracle.send(key, any.isOneIn(2) ? new Reap() : new MergeCoins()));
-        add(
-                1,
-                key -> oracle.send(
-                        any.mostly(LedgerSetup.MINT.id()),
-                        new Money.Grant((int) any.near(LedgerCallerService.TAG), !any.isOneIn(3))));
-        add(3, key -> oracle.send(key, new OpenEscrow(any.receiver(), any.coinsAt(key.id()), any.deadlineMicros())));
-        add(10, key -> send(key, ofService(key.id()), !any.isOneIn(20)));
-        add(6, key -> closeEscrow());
-        add(2, key -> contracts.signSlip());
-        add(1, key -> contracts.redeem());
-        add(5, key -> contracts.signTransaction());
-        add(1, key -> oracle.send(key, new Commit(contracts.transaction())));
-        add(1, key -> oracle.send(key, new ProveTrail(any.coin(), 0)));
-        add(2, key -> collect());
-        add(3, key -> advance());
-        add(1, key -> changeSupplyCap());
+    LedgerRequestGenerator(Setting setting, LedgerSetup setup, LedgerModel model) {
+        this.setting = setting;
+        this.setup = setup;
+        this.model = model;
+        random = LedgerSetup.random(setting, "requests");
     }
 
-    private void add(int weight, Consumer<Identity> action) {
-        actions.addAll(Collections.nCopies(weight * random.pick(List.of(1, 2, 2, 6)), action));
-    }
-
-    /** Some runs begin with a table full of pinned rolls, or with so many reaped rolls that their index has two levels. */
-    void begin() {
-        oracle.advance(LedgerSetup.DAY_MICROS + random.below(1_000));
-        if (coins.rollsMax(0) < 100 && any.isOneIn(3)) {
-            mintAndRetire(32 * (int) coins.rollsMax(2), serial -> serial % 32 != 0);
-        } else if (any.isOneIn(10)) {
-            mintAndRetire(1_100, serial -> serial <= 1_090);
+    Request<?> next(int client, int number) {
+        ClientId me = setting.clients().get(client);
+        if (client == 0 && number < setting.clients().size()) {
+            return mint(setting.clients().get(number));
+        } else if (oneIn(client == 0 ? 4 : 100)) {
+            return ofMint();
         }
-        IntStream.range(0, 10).forEach(unused -> mint());
-    }
-
-    /** The cap is mostly ample, and sometimes close to the existing value, on either side. */
-    private void changeSupplyCap() {
-        long existing = coins.sum(ModelCoins.Piece::isAlive);
-        oracle.setSupplyCap(
-                any.isOneIn(4)
-                        ? Math.max(1, existing + random.below(200) - 100)
-                        : coins.setup.configuration().supplyCap() * (1 + random.below(2)));
-    }
-
-    private void mintAndRetire(int cents, LongPredicate isRetired) {
-        oracle.send(LedgerSetup.MINT, new Mint(1, cents, LedgerSetup.MINT.id()));
-        oracle.send(
-                LedgerSetup.MINT,
-                new Retire(LongStream.rangeClosed(1, cents)
-                        .filter(isRetired)
-                        .mapToObj(serial -> new CoinAt(serial, 0))
-                        .toList()));
-        if (any.isOneIn(2)) {
-            oracle.advance(10 * LedgerSetup.SECOND_MICROS);
-        }
-    }
-
-    void step() {
-        random.pick(actions).accept(any.sender());
-        oracle.read(any.sender().id(), query());
-        if (any.isOneIn(100)) {
-            coins.keys.retire(any.signer(), any.isOneIn(2));
-        } else if (any.isOneIn(200)) {
-            coins.group.restore();
-        } else if (any.isOneIn(1_000)) {
-            overwhelmRefunds(any.sender());
-        } else if (any.isOneIn(1_500)) {
-            buryASpend(any.sender());
-        } else if (any.isOneIn(6_000)) {
-            scatter(any.sender());
-        }
-    }
-
-    /** Moves a coin so often that its trail has several pages, and then repeats the spends at the edge of the ledger's memory. */
-    private void buryASpend(Identity key) {
-        CoinId coin = any.spends(key.id(), key::id).get(0).coin();
-        for (int period = 0; period < 5; period++) {
-            int hop = coins.spendNow(coin.serial(), key.id()).hop();
-            transferEach(key, IntStream.range(hop, hop + 251).mapToObj(next -> new Spend(coin, next, key.id())));
-            oracle.advance(coins.setup.budget().periodMicros());
-        }
-        int edge = Math.max(1, coins.spendNow(coin.serial(), key.id()).hop() - ModelCoins.LOOKED_BACK_MAX);
-        Stream.of(edge, edge - 1).forEach(hop -> oracle.send(key, new Retire(List.of(new CoinAt(coin.serial(), hop)))));
-        oracle.read(key.id(), new TrailOf(coin, 0));
-    }
-
-    /** Gives a key more separate coins than its index has ranges, and pays more keys at once than a transfer has caches. */
-    private void scatter(Identity key) {
-        Identity mint = LedgerSetup.MINT;
-        long first = coins.pieces.size() + 1L;
-        oracle.send(mint, new Mint(1, 600, mint.id()));
-        for (long start = first; start < first + 600; start += 200) {
-            transferEach(
-                    mint,
-                    LongStream.iterate(start, serial -> serial + 2)
-                            .limit(100)
-                            .mapToObj(serial -> coins.spendNow(serial, key.id())));
-        }
-        oracle.audit();
-        transferEach(
-                mint,
-                LongStream.range(0, 270)
-                        .mapToObj(i -> coins.spendNow(
-                                first + 2 * i + 1,
-                                new ClientId(Digest.hasher().add(i).digest().bytes()))));
-    }
-
-    private void transferEach(Identity key, Stream<Spend> spends) {
-        oracle.transfer(key, parse(LedgerCommands.transferBatch(spends.toList())));
-    }
-
-    /** More escrows expire than one advance of time refunds, so commands meet overdue ones. */
-    private void overwhelmRefunds(Identity key) {
-        for (int i = 0; i < 72; i++) {
-            oracle.sendThroughService(key, new Money.Hold(any.signer(), 1, Duration.ofMillis(1)));
-        }
-        oracle.advance(1_000);
-        IntStream.range(0, 12).forEach(unused -> closeEscrow());
-    }
-
-    private void send(Identity key, Request<?> request, boolean isOfService) {
-        if (isOfService) {
-            oracle.sendThroughService(key, request);
-        } else {
-            oracle.send(key, request);
-        }
-    }
-
-    private void advance() {
-        long due = random.pick(List.of(
-                        coins.periodEndsMicros(), oracle.escrows.nextDueMicros(), oracle.contracts.nextDueMicros()))
-                - coins.nowMicros();
-        oracle.advance(
-                due < 60 * LedgerSetup.SECOND_MICROS && any.isOneIn(2)
-                        ? Math.max(1, any.near(due))
-                        : (1 + random.below(12)) * LedgerSetup.SECOND_MICROS);
-    }
-
-    private void mint() {
-        Identity key = any.mostly(LedgerSetup.MINT.id());
-        if (any.isOneIn(2)) {
-            oracle.send(key, new MintAmount(any.amount(Math.min(20_000, oracle.payments.mintable())), any.receiver()));
-            return;
-        }
-        long value = random.pick(List.of(1L, 1L, 5L, 25L, 100L, 100L));
-        int count =
-                random.below(any.isOneIn(4) && coins.pieces.size() < 1_000 ? random.pick(List.of(80, 80, 700)) : 12);
-        CoinId next = new CoinId(coins.pieces.size() + 1L);
-        ByteString nonces = coins.setup.configuration().proofOfWork().digits() == 0
-                ? ByteString.EMPTY
-                : coins.setup
-                        .configuration()
-                        .proofOfWork()
-                        .mintCommand(
-                                any.isOneIn(8) ? Digest.ZERO : coins.group.groupId(),
-                                next,
-                                value,
-                                count == 0 || any.isOneIn(10) ? count + 1 : count,
-                                key.id())
-                        .nonces();
-        oracle.send(key, new Mint(value, count, any.receiver(), any.isOneIn(4) ? any.near(next.serial()) : 0, nonces));
-    }
-
-    static LedgerCommand parse(ByteString transfer) {
-        try {
-            return LedgerCommand.parseFrom(transfer);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("the client has built a malformed transfer", e);
-        }
-    }
-
-    private void transfer(Identity key) {
-        List<ClientId> receivers =
-                Stream.generate(any::receiver).limit(1L + random.below(3)).toList();
-        List<Spend> spends = any.spends(key.id(), () -> random.pick(receivers));
-        Transfer.Builder columns = parse(LedgerCommands.transfer(spends)).getTransfer().toBuilder();
-        InvariantViolationException.unless(
-                columns.getCoinsList()
-                                .equals(Lists.transform(
-                                        spends, spend -> spend.coin().serial()))
-                        && columns.getHopsList().equals(Lists.transform(spends, Spend::hop)),
-                MONEY_IS_CONSERVED,
-                "the client encodes other spends than %s",
-                spends);
-        if (any.isOneIn(4)) {
-            columns.clearReceiverTable().clearReceivers();
-            spends.forEach(spend -> columns.addReceivers(coins.participants.indexOf(spend.receiver()) + 1));
-        }
-        if (any.isOneIn(6)) {
-            damage(columns);
-        }
-        LedgerCommand command = (any.isOneIn(2)
-                        ? LedgerCommand.newBuilder().setTransfer(columns)
-                        : LedgerCommand.newBuilder().setTransferBatch(columns))
-                .build();
-        if (any.isOneIn(20)) {
-            ByteString bytes = command.toByteString();
-            oracle.sendMalformed(
-                    key,
-                    random.pick(List.of(
-                            bytes.concat(bytes),
-                            LedgerCommand.newBuilder()
-                                    .setTransfer(columns.setUnknownFields(UNKNOWN_COLUMN))
-                                    .build()
-                                    .toByteString(),
-                            bytes.substring(0, bytes.size() - 1),
-                            ByteString.fromHex("22").concat(bytes.substring(1)),
-                            ByteString.fromHex("10").concat(bytes.substring(1)))));
-        } else {
-            transfers.add(Map.entry(key.id(), command));
-            oracle.transfer(key, command);
-        }
-    }
-
-    private void damage(Transfer.Builder columns) {
-        switch (random.below(9)) {
-            case 0 -> columns.clearCoins().clearHops();
-            case 1 -> columns.addHops(0);
-            case 2 -> columns.addReceivers(0);
-            case 3 -> columns.setHops(0, -1);
-            case 4 -> columns.addReceiverTable(ByteString.copyFromUtf8("short"));
-            case 5 -> columns.setReceivers(0, columns.getReceiverTableCount());
-            case 6 -> columns.setReceivers(0, (int) any.near(coins.participants.size()));
-            default -> columns.setCoins(0, columns.getCoins(0) + (1L << (7 + random.below(40))));
-        }
-    }
-
-    /** Uses up the moves of some coins, or nearly. */
-    private void spin(Identity key) {
-        int turns = random.pick(List.of(7, 8, 9, 15, 16, 17));
-        transferEach(
-                key,
-                any.spends(key.id(), key::id).stream()
-                        .limit(4)
-                        .flatMap(first -> IntStream.range(0, turns)
-                                .mapToObj(turn -> new Spend(first.coin(), first.hop() + turn, key.id()))));
-    }
-
-    private Money.Pay pay(ClientId payer) {
-        return new Money.Pay(
-                any.receiver(),
-                any.amount(coins.balance(payer)),
-                random.pick(List.of(Optional.empty(), Optional.of("invoice"), Optional.of("x".repeat(140)))));
-    }
-
-    private Money.Hold hold(ClientId payer) {
-        Optional<ByteString> name = Optional.of(ByteString.copyFromUtf8("n".repeat(random.pick(List.of(1, 64)))))
-                .filter(unused -> any.isOneIn(4));
-        return new Money.Hold(any.receiver(), any.amount(coins.balance(payer)), any.timeout(), "order", name);
-    }
-
-    private Request<?> ofService(ClientId client) {
-        ClientId other = any.signer();
-        return switch (random.below(9)) {
-            case 0 -> pay(client);
-            case 1 -> new Money.PayFor(other, pay(other));
-            case 2 -> new Money.PayCoins(any.receiver(), any.coinIds(client));
-            case 3 -> new Money.Payout(any.receiver(), any.amount(coins.balance(LedgerCallerService.ACCOUNT)), "prize");
-            case 4 -> new Money.Burn(any.amount(coins.balance(LedgerCallerService.ACCOUNT)));
-            case 5 -> isScattered(other) ? hold(client) : new Money.HoldFor(other, hold(other));
-            case 6 -> new Money.HoldCoins(any.receiver(), any.coinIds(client), any.timeout());
-            default -> hold(client);
+        return switch (random.below(20)) {
+            case 0, 1 -> pay(me);
+            case 2, 3 -> ofService(byAmount(me));
+            case 4, 5 -> ofTimer(deadline() - random.below(2) * setup.tickMicros() / 2, byAmount(me));
+            case 6, 7, 8 -> byCoins(me);
+            case 9 -> new OpenEscrow(oneIn(3) ? me : anyKey(), amountOf(me), deadline());
+            case 10, 11 -> ofService(hold(me));
+            case 12, 13, 14 -> settle();
+            case 15, 16 -> redeem(me);
+            case 17, 18 -> transact(me);
+            default -> query();
         };
     }
 
-    /** An escrow of widely scattered coins counts against their holder. The model cannot know that for coins that the ledger chooses. */
-    private boolean isScattered(ClientId holder) {
-        return ModelCoins.rolls(Lists.transform(coins.free(holder), ModelCoins.Piece::serial)) > 20;
+    private boolean oneIn(int count) {
+        return random.below(count) == 0;
     }
 
-    private void closeEscrow() {
-        if (oracle.escrows.open.isEmpty()) {
-            return;
+    private <T> T recent(List<T> all) {
+        return all.get(all.size() - 1 - random.below(Math.min(4, all.size())));
+    }
+
+    private ClientId anyClient() {
+        return random.pick(setting.clients());
+    }
+
+    private ClientId anyKey() {
+        return switch (random.below(12)) {
+            case 0 -> madeUpKey();
+            case 1, 2 -> Cashier.ACCOUNT;
+            default -> anyClient();
+        };
+    }
+
+    private ClientId madeUpKey() {
+        return new ClientId(Digest.hasher().add(random.nextLong()).digest().bytes());
+    }
+
+    private Identity signer(ClientId key) {
+        return setting.signers().get(setting.clients().indexOf(key));
+    }
+
+    private Digest group() {
+        return oneIn(20) ? Digest.ZERO : setup.group();
+    }
+
+    private long amountOf(ClientId key) {
+        return partOf(model.accounts.balance(key).value());
+    }
+
+    /** A whole balance takes every coin, and one cent less also requires change. */
+    private long partOf(long whole) {
+        return random.pick(List.of(0L, 1L, 2L, 3L, 8L, whole / 8, whole / 3, whole / 2, whole - 1, whole, whole + 1));
+    }
+
+    private long timeoutMicros() {
+        return setup.tickMicros() * random.pick(List.of(0, 1, 1, 2, 2, 3, 4, 5, 8, 12, 31));
+    }
+
+    /** Often the exact time of a clock reading. */
+    private long deadline() {
+        return Math.max(
+                1, setting.passedMicros().getAsLong() / setup.tickMicros() * setup.tickMicros() + timeoutMicros());
+    }
+
+    private Request<?> ofService(Request<?> request) {
+        return oneIn(20) ? request : new Cashier.PassOn(NamedRequest.payloadOf(request));
+    }
+
+    /** The model sees no coins between two timers, so these requests name none. */
+    private static Request<?> ofTimer(long dueMicros, Request<?> request) {
+        return new Cashier.PassOnAt(
+                Instant.EPOCH.plus(Math.max(0, dueMicros), ChronoUnit.MICROS), NamedRequest.payloadOf(request));
+    }
+
+    private Request<?> ofMint() {
+        return switch (random.below(8)) {
+            case 0 -> new Money.Grant(Cashier.TAG, !oneIn(4));
+            case 1 -> new MintAmount(random.pick(List.of(0L, 777L, 5_000L, 1L << 40, Long.MAX_VALUE)), anyKey());
+            case 2 ->
+                new Mint(
+                        1,
+                        random.pick(List.of(0, 1, 2, Ledger.COINS_MAX + 1)),
+                        anyKey(),
+                        model.coins.nextSerial() - 1 + random.below(3));
+            default -> mint(anyKey());
+        };
+    }
+
+    /** Mostly a full account of equal coins, so that no single coin covers a payment. */
+    private Mint mint(ClientId receiver) {
+        int count = oneIn(3) ? 1 + random.below(Ledger.COINS_MAX) : Ledger.COINS_MAX;
+        return setup.configuration()
+                .proofOfWork()
+                .mintCommand(
+                        setup.group(),
+                        model.accounts.supply().minted(),
+                        random.pick(List.of(1L, 1L, 7L, 50L)),
+                        count,
+                        receiver);
+    }
+
+    private Money.Pay pay(ClientId payer) {
+        return new Money.Pay(anyKey(), amountOf(payer), "bill " + random.below(100));
+    }
+
+    private Money.Hold hold(ClientId payer) {
+        return new Money.Hold(anyKey(), amountOf(payer), Duration.of(timeoutMicros(), ChronoUnit.MICROS), "order");
+    }
+
+    private Request<?> byAmount(ClientId me) {
+        ClientId other = anyClient();
+        return switch (random.below(7)) {
+            case 0, 1 -> new Money.Payout(anyKey(), amountOf(Cashier.ACCOUNT), "prize");
+            case 2 -> new Money.Burn(amountOf(Cashier.ACCOUNT));
+            case 3 -> new Money.PayFor(other, pay(other));
+            case 4 -> new Money.HoldFor(other, hold(other));
+            default -> pay(me);
+        };
+    }
+
+    /** Mostly a free coin of the holder. Otherwise it is locked, another key's, gone, unknown or at a wrong hop. */
+    private Coin coinOf(ClientId holder) {
+        List<Coin> free = model.coins.free(oneIn(8) ? anyClient() : holder);
+        if (!model.escrows.lockedCoins.isEmpty() && oneIn(10)) {
+            return random.pick(List.copyOf(model.escrows.lockedCoins.values()));
+        } else if (free.isEmpty() || oneIn(10)) {
+            return new Coin(Math.max(1, model.coins.nextSerial() + 8 - random.below(64)), random.below(2), 1);
         }
-        ModelEscrows.Locked locked = random.pick(List.copyOf(oracle.escrows.open.values()));
-        ModelEscrows.Pledge pledge = locked.pledge();
-        boolean isOfService = pledge.isOfService() && !any.isOneIn(5);
-        do {
-            switch (random.below(3)) {
-                case 0 -> send(any.mostly(pledge.payer()), new Money.Release(pledge.id()), isOfService);
-                case 1 -> send(any.mostly(pledge.payee()), new Money.Refund(pledge.id()), isOfService);
-                default ->
-                    oracle.sendThroughService(
-                            any.sender(),
-                            new Money.ReleasePart(pledge.id(), any.receiver(), any.amount(locked.value())));
-            }
-        } while (any.isOneIn(5));
+        return random.pick(free);
     }
 
-    private void collect() {
-        ClientId key = Stream.generate(any::signer)
-                .limit(4)
-                .filter(coins.keys::isRevoked)
-                .findFirst()
-                .orElseGet(any::signer);
-        ClientId collector = coins.keys.collectorOf(key).orElse(key);
-        if (coins.keys.partyCount() > 0 && (collector.equals(ClientId.AUTHORITY) != any.isOneIn(6))) {
-            oracle.govern(new Money.Collect(key));
-        } else {
-            oracle.send(any.mostly(collector), new Money.Collect(key));
+    private Request<?> byCoins(ClientId me) {
+        List<Coin> coins = oneIn(3)
+                ? model.coins.free(me)
+                : Stream.generate(() -> coinOf(me)).limit(1L + random.below(2)).toList();
+        coins.stream().limit(1).forEach(coin -> named.add(Map.entry(me, coin)));
+        List<CoinId> ids = Lists.transform(coins, Coin::id);
+        ClientId victim = anyKey();
+        return switch (random.below(10)) {
+            case 0 -> new Retire(ids);
+            case 1, 2 -> ofService(new Money.PayCoins(victim, ids));
+            case 3 -> ofService(new Money.HoldCoins(victim, ids, hold(me).timeout()));
+            case 4 ->
+                new Transfer(coins.stream().map(coin -> coin.to(madeUpKey())).toList());
+            case 5 -> new Transfer(coins.stream().map(coin -> coin.to(anyKey())).toList());
+            default -> new Transfer(Lists.transform(coins, coin -> coin.to(victim)));
+        };
+    }
+
+    private Request<?> settle() {
+        EscrowId id = model.escrows.open.isEmpty() || oneIn(5)
+                ? new EscrowId(Cashier.TAG, random.below(model.escrows.everOpened.size() + 3))
+                : random.pick(List.copyOf(model.escrows.open.keySet()));
+        ModelEscrows.Escrow escrow = model.escrows.open.get(id);
+        Request<?> request = switch (random.below(3)) {
+            case 0 -> new Money.Release(id);
+            case 1 -> new Money.Refund(id);
+            default -> new Money.ReleasePart(id, anyKey(), partOf(escrow == null ? 0 : escrow.left()));
+        };
+        if (escrow != null && oneIn(4)) {
+            return ofTimer(escrow.deadlineMicros() - random.below(2), request);
         }
+        return id.issuer() == Ledger.TAG && !oneIn(4) ? request : ofService(request);
     }
 
-    private Query<?> query() {
-        ClientId key = any.isOneIn(8) ? LedgerCallerService.ACCOUNT : any.signer();
-        long payment = any.isOneIn(4) ? 0 : random.below((int) oracle.statements.lastNumber() + 2);
-        int hop = any.isOneIn(4) ? coins.hops.size() : random.below(coins.hops.size() + 1);
-        return switch (random.below(14)) {
-            case 0 -> new StatementOf(key, payment);
-            case 1 -> new PaymentOf(payment);
-            case 2 -> new RecentPayments(Optional.of(key).filter(unused -> any.isOneIn(2)), payment);
-            case 3 -> new BalancesOf(List.of(key, any.signer()));
-            case 4 -> new HoldersOf(List.of(any.coin(), any.coin()));
-            case 5 -> new HoldingsOf(key, any.coin().serial() - 1);
-            case 6 -> any.isOneIn(2) ? new TotalSupply() : new NextSerial();
-            case 7 ->
-                hop == 0 || any.isOneIn(2)
-                        ? new TrailOf(any.coin(), 0)
-                        : new TrailOf(new CoinId(coins.hops.get(hop - 1).serial()), any.near(hop));
-            case 8 -> new HopsAfter(any.near(hop), random.below(4));
-            case 9, 10 ->
-                new ReceiptsOf(
-                        key,
-                        any.recent(oracle.contracts.receipts.keySet())
-                                .filter(unused -> any.isOneIn(3))
-                                .orElse(Digest.ZERO));
-            default -> new OutcomeOf(contracts.transaction());
+    private Request<?> redeem(ClientId me) {
+        if (!model.escrows.lockedCoins.isEmpty() && oneIn(3)) {
+            Coin locked = random.pick(List.copyOf(model.escrows.lockedCoins.values()));
+            named.add(Map.entry(model.coins.state(locked.id()).holder().orElse(me), locked));
+        } else if (named.isEmpty() || oneIn(3)) {
+            ClientId payer = anyClient();
+            named.add(Map.entry(payer, coinOf(payer)));
+        }
+        Map.Entry<ClientId, Coin> promise = recent(named);
+        return new Redeem(PaymentSlip.sign(
+                group(), signer(promise.getKey()), promise.getValue().to(oneIn(10) ? anyKey() : me), deadline()));
+    }
+
+    private Request<?> transact(ClientId me) {
+        if (!transactions.isEmpty() && oneIn(3)) {
+            return oneIn(2) ? new Commit(recent(transactions)) : new OutcomeOf(recent(transactions));
+        }
+        Set<CoinId> used = new TreeSet<>();
+        JointTransaction terms = JointTransaction.of(
+                group(),
+                Stream.of(me, anyClient())
+                        .distinct()
+                        .map(key -> part(key, used))
+                        .toList());
+        for (ClientId key : terms.signers()) {
+            terms = oneIn(16) ? terms : terms.signUnchecked(signer(key));
+        }
+        transactions.add(terms);
+        return oneIn(8) ? new OutcomeOf(terms) : new Commit(terms);
+    }
+
+    private Part part(ClientId key, Set<CoinId> used) {
+        long deadline = deadline();
+        Coin coin = coinOf(key);
+        List<CoinPayment> payments = oneIn(2) && used.add(coin.id())
+                ? List.of(new CoinPayment(coin.to(anyKey()), coin.value() + (oneIn(10) ? 1 : 0)))
+                : List.of();
+        List<Delivery> deliveries = new ArrayList<>();
+        if (oneIn(2)) {
+            deliveries.add(new Delivery(new Goods(key, "tea", 1, deadline), anyClient(), Optional.empty(), 0));
+        }
+        model.contracts.receiptsOf(key).stream()
+                .limit(1)
+                .forEach(receipt -> deliveries.add(
+                        new Delivery(receipt.goods(), anyClient(), Optional.of(receipt.id()), receipt.hop())));
+        return new Part(key, "trade " + transactions.size(), deadline, payments, deliveries);
+    }
+
+    private Request<?> query() {
+        Instant time = Instant.EPOCH.plus(setting.passedMicros().getAsLong() * random.below(9) / 8, ChronoUnit.MICROS);
+        long number = model.trails.lastNumber() * random.below(4) / 4;
+        return switch (random.below(4)) {
+            case 0 -> new StatementOf(anyKey(), number, oneIn(2) ? Optional.of(time) : Optional.empty());
+            case 1 -> new BalanceAt(anyKey(), time);
+            case 2 -> new RecentPayments(Optional.of(anyKey()), number);
+            default -> new TrailOf(coinOf(anyClient()).id(), 0);
         };
     }
 }

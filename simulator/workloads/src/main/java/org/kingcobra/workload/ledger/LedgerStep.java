@@ -1,60 +1,90 @@
 package org.kingcobra.workload.ledger;
 
-import static org.kingcobra.bft.RefusedException.unless;
+import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.check.InvariantId.MONEY_IS_CONSERVED;
 
-import com.google.common.base.Ascii;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Payment.Kind;
 import org.kingcobra.workload.consortium.InvariantViolationException;
 
 /**
- * One request that the ledger has executed. The models predict its outcome, and read the true one only where the ledger has a choice.
- *
- * @param isOfService whether it came through the {@link LedgerCallerService}
- * @param reply the ledger's own
+ * One request and the ledger's reply. A rule first lists every reason to refuse it, and then calls {@link #accept}. The
+ * ledger may give any of those reasons, and must succeed if there is none.
  */
-record LedgerStep(Object request, OperationId operation, boolean isOfService, Reply reply) {
-    ClientId client() {
-        return operation.client();
+final class LedgerStep {
+    final ClientId client;
+    final boolean isOfService;
+    /** The time against which deadlines count. A late timer sees its due time. */
+    final long nowMicros;
+
+    final LedgerView ledger;
+    private final Reply reply;
+    private final Set<String> reasons = new TreeSet<>();
+    private boolean mayLackStorage;
+
+    /** Leaves a rule whose request was rightly refused, before the rule has changed the model. */
+    static final class RightlyRefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
     }
 
-    /** Accepts a refusal that depends on the coins that the ledger has chosen. */
-    void mayRefuse(boolean isJustified, LedgerStatus status) {
-        unless(!isJustified || !reply.is(status), status);
+    LedgerStep(ClientId client, boolean isOfService, long nowMicros, Reply reply, LedgerView ledger) {
+        this.client = client;
+        this.isOfService = isOfService;
+        this.nowMicros = nowMicros;
+        this.reply = reply;
+        this.ledger = ledger;
     }
 
-    /** No rule refuses the request. */
-    void requireDone() {
-        check(reply.isDone(), "is refused with " + reply.statusName());
+    void require(boolean condition, Enum<?> reason) {
+        if (!condition) {
+            reasons.add(reason.name());
+        }
     }
 
-    <R> R answer(Request<R> typed) {
-        requireDone();
-        return NamedRequest.answer(typed, reply).orThrow();
+    /** Returns a value without which the rule cannot go on. */
+    <T> T requirePresent(@Nullable T value, Enum<?> reason) {
+        if (value == null) {
+            reasons.add(reason.name());
+            accept();
+        }
+        return requireNonNull(value);
     }
 
-    void check(boolean holds, String otherwise) {
-        InvariantViolationException.unless(holds, MONEY_IS_CONSERVED, "%s %s", this, otherwise);
+    /** The request adds a lasting entry. No other request may be refused by a quota, and none for its cost. */
+    void takesStorage(LedgerSetup setup) {
+        mayLackStorage = setup.hasSmallStorage();
     }
 
-    void expect(String subject, Object expected, Object actual) {
-        InvariantViolationException.unless(
-                expected.equals(actual),
-                MONEY_IS_CONSERVED,
-                "after %s, %s should be %s, and is %s",
-                this,
-                subject,
-                expected,
-                actual);
+    void accept() {
+        if (reasons.contains(reply.statusName()) || (mayLackStorage && reply.is(CoreStatus.STORAGE_QUOTA_EXHAUSTED))) {
+            throw new RightlyRefusedException();
+        }
+        expect("the reasons for a refusal", reasons, reply.isDone() ? Set.of() : Set.of(reply.statusName()));
     }
 
-    @Override
-    public String toString() {
-        return Ascii.truncate(request.toString().replaceAll("\\s+", " "), 200, "...") + " of " + client();
+    /** The real answer. Rules take from it only what the ledger may choose, such as a number. */
+    <R> R answer(Request<R> request) {
+        accept();
+        return NamedRequest.answer(request, reply).orThrow();
+    }
+
+    /** A client signs its own payments, but not those that a service makes for it. */
+    Kind kind() {
+        return isOfService ? Kind.PAID : Kind.SENT;
+    }
+
+    static void check(boolean holds, String template, Object... values) {
+        InvariantViolationException.unless(holds, MONEY_IS_CONSERVED, template, values);
+    }
+
+    static void expect(String subject, Object expected, Object actual) {
+        check(expected.equals(actual), "%s should be %s instead of %s", subject, expected, actual);
     }
 }

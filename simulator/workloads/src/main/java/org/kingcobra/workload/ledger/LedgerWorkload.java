@@ -1,41 +1,87 @@
 package org.kingcobra.workload.ledger;
 
-import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.Model.Order;
+import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.report.SimReport;
-import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.workload.consortium.SingleExecutorGroup;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Workload;
 
-/** The ledger alone, with any request from any key and small limits. A model predicts each answer, hop and event. */
-public final class LedgerWorkload extends StandaloneWorkload {
-    public static final String NAME = "ledger";
-
-    private static final int STEPS_PER_AUDIT = 64;
-
-    public LedgerWorkload() {
-        super(NAME, 600, "commands");
+/** The ledger, with any request from any key, the worst coins and small limits. A model judges each answer and event. */
+public final class LedgerWorkload implements Workload {
+    @Override
+    public String name() {
+        return "ledger";
     }
 
     @Override
-    public SimReport run(Scenario scenario) {
-        RandomStream random = RandomStream.named(scenario.seed(), NAME);
-        LedgerSetup setup = LedgerSetup.draw(random);
-        SingleExecutorGroup group = new SingleExecutorGroup(
-                setup.parties(),
-                setup.mounts(),
-                thrown -> thrown.toString().contains(LedgerCallerService.Objection.UNLUCKY_REFUND.name()));
-        SimReport.Marks marks = new SimReport.Marks();
-        return group.report(scenario, marks, () -> {
-            LedgerOracle oracle = new LedgerOracle(setup, group, marks);
-            LedgerRequestGenerator generator = new LedgerRequestGenerator(oracle, random);
-            generator.begin();
-            for (int step = 1; step <= scenario.load().operationsPerClient(); step++) {
-                generator.step();
-                if (step % STEPS_PER_AUDIT == 0) {
-                    oracle.audit();
-                }
+    public int lots() {
+        return 2;
+    }
+
+    @Override
+    public boolean needsTime() {
+        return true;
+    }
+
+    @Override
+    public boolean signsDocuments() {
+        return true;
+    }
+
+    @Override
+    public boolean expects(Throwable thrown) {
+        return thrown.toString().contains(Cashier.Objection.UNLUCKY_REFUND.name());
+    }
+
+    @Override
+    public Session begin(Setting setting) {
+        LedgerSetup setup = LedgerSetup.of(setting);
+        LedgerModel model = new LedgerModel(setup);
+        LedgerRequestGenerator requests = new LedgerRequestGenerator(setting, setup, model);
+        return new Session() {
+            @Override
+            public List<Mount> mounts() {
+                return setup.mounts();
             }
-            oracle.audit();
-        });
+
+            @Override
+            public Actor actor(int client, RandomStream random) {
+                return new Actor.Script(
+                        setting.size(), random, number -> RequestedOperation.of(requests.next(client, number)));
+            }
+
+            @Override
+            public Model model() {
+                return new CostlyCommands();
+            }
+
+            @Override
+            public List<Check> invariants(Violations findings, Order order) {
+                return List.of(new LedgerCheck(setting, mounts(), model, findings));
+            }
+        };
+    }
+
+    /** Leaves the replies to {@link LedgerCheck}. */
+    private static final class CostlyCommands implements Model {
+        @Override
+        public Optional<Reply> apply(int service, Ordered command) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean exhaustsBatches() {
+            return true;
+        }
     }
 }

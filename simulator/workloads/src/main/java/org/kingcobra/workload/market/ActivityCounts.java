@@ -14,6 +14,8 @@ final class ActivityCounts {
         ORDERS,
         READINGS,
         CRASHES,
+        /** Retries after a crash whose first attempt had already run. */
+        RETRIES,
         /** Each proof of fraud that a victim has submitted. */
         PROOFS,
         /** Convictions of cheats by proof. */

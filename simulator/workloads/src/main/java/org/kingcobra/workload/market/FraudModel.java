@@ -15,7 +15,8 @@ import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
-import org.kingcobra.mac.wire.Slip;
+import org.kingcobra.mac.PaymentSlip;
+import org.kingcobra.mac.Spend;
 
 /**
  * Finds in the ordered commands the clients that promised one coin to two receivers, or signed a reading to a receiver
@@ -32,7 +33,7 @@ final class FraudModel {
 
     private record RoundOf(ClientId sensor, Digest rules, long round) {}
 
-    /** The receiver of each redeemed slip, by coin and hop. */
+    /** The receiver of each redeemed slip and transferred coin, by coin and hop. */
     private final Map<String, ClientId> paid = new HashMap<>(); // never iterated
 
     private final Map<RoundOf, Reading> ordered = new HashMap<>(); // never iterated
@@ -46,15 +47,21 @@ final class FraudModel {
     }
 
     /** A receiver has brought a slip before its deadline. */
-    void redeemed(Slip slip, ClientId receiver, boolean isPaid) {
-        for (int i = 0; i < slip.getCoinsCount(); i++) {
-            String coin = "coin " + slip.getCoins(i) + " at hop " + slip.getHops(i);
-            if (isPaid) {
-                paid.put(coin, receiver);
-            } else if (!paid.getOrDefault(coin, receiver).equals(receiver)) {
-                proven.add(new Proven(new ClientId(slip.getPayer()), coin));
-            }
+    void redeemed(PaymentSlip slip, boolean isPaid) {
+        String coin = coinAndHop(slip.spend());
+        if (isPaid) {
+            paid.put(coin, slip.receiver());
+        } else if (!paid.getOrDefault(coin, slip.receiver()).equals(slip.receiver())) {
+            proven.add(new Proven(slip.payer(), coin));
         }
+    }
+
+    void transferred(Spend spend) {
+        paid.put(coinAndHop(spend), spend.receiver());
+    }
+
+    private static String coinAndHop(Spend spend) {
+        return spend.coin() + " at hop " + spend.hop();
     }
 
     void answered(ByteString payload, ClientId signer, Reply reply) {

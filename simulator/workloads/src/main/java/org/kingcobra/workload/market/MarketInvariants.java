@@ -7,12 +7,12 @@ import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
 
 import com.google.common.collect.Range;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.model.ClientId;
@@ -21,12 +21,10 @@ import org.kingcobra.court.CourtService;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionService;
-import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerEvents.Received;
-import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerService;
-import org.kingcobra.mac.Trail;
-import org.kingcobra.mac.ledger.HopKind;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.market.MarketEvents;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model.Order;
@@ -36,7 +34,6 @@ import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.workload.market.FraudModel.Proven;
-import org.kingcobra.workload.market.MarketModel.Deal;
 import org.kingcobra.workload.market.MarketModel.Settled;
 import org.kingcobra.workload.market.Participant.Thrown;
 
@@ -70,6 +67,7 @@ final class MarketInvariants implements Check {
 
     private long heard;
     private long checked;
+    private long lastPayment;
 
     MarketInvariants(Known known, Order order, Violations findings) {
         this.known = known;
@@ -124,11 +122,12 @@ final class MarketInvariants implements Check {
 
     private void money(Executed event) {
         LedgerService ledger = event.executor().service(LedgerService.class);
+        List<Hop> hops = newHops(ledger);
         for (Settled settled : known.model().takeSettled()) {
-            Optional<ClientId> owner = ledger.owner(settled.coin()).or(() -> exchangedBy(settled.coin(), event));
+            Optional<ClientId> owner = ledger.owner(settled.coin());
             if (!owner.equals(Optional.of(settled.owner()))
                     && !dishonest.contains(settled.owner())
-                    && !isTransferredOn(settled, event)) {
+                    && hops.stream().noneMatch(hop -> isUsedByOwner(settled, hop))) {
                 findings.add(
                         DEADLINES_ARE_MET,
                         event,
@@ -137,9 +136,7 @@ final class MarketInvariants implements Check {
             }
         }
         long promised = known.model().open().values().stream()
-                        .map(Deal::coins)
-                        .flatMap(List::stream)
-                        .mapToLong(ledger::value)
+                        .mapToLong(deal -> deal.coin().value())
                         .sum()
                 + known.model().court().escrowedForClaims();
         Range<Long> ofTrades = known.model()
@@ -155,30 +152,19 @@ final class MarketInvariants implements Check {
         }
     }
 
-    /** The ledger merges the small coins of a payee that has many. The trail then shows who has handed the coin in. */
-    private static Optional<ClientId> exchangedBy(CoinId coin, Executed event) {
-        return trail(coin, event).stream()
-                .findFirst()
-                .filter(step -> step.facts().kind() == HopKind.EXCHANGED)
-                .map(Trail.Step::holder);
+    private List<Hop> newHops(LedgerService ledger) {
+        List<Hop> hops = new ArrayList<>();
+        while (hops.addAll(ledger.hopsAfter(lastPayment))) {
+            lastPayment = hops.get(hops.size() - 1).payment().number();
+        }
+        return hops;
     }
 
-    /** The rightful owner may transfer a coin in the batch in which it got it. */
-    private static boolean isTransferredOn(Settled settled, Executed event) {
-        List<Trail.Step> steps = trail(settled.coin(), event);
-        return IntStream.range(1, steps.size())
-                .anyMatch(i -> steps.get(i).holder().equals(settled.owner())
-                        && steps.get(i - 1).facts().kind() == HopKind.TRANSFERRED
-                        && steps.get(i - 1).facts().sequence() == event.sequence());
-    }
-
-    /** The coin's latest holders, newest first. */
-    private static List<Trail.Step> trail(CoinId coin, Executed event) {
-        LedgerQueries.TrailOf query = new LedgerQueries.TrailOf(coin, 0);
-        return ExecutorOutput.read(event.executor(), query)
-                .value()
-                .map(Trail::steps)
-                .orElse(List.of());
+    /** The rightful owner may spend a coin in the batch in which it got it, and the ledger may merge it. A release is neither. */
+    private static boolean isUsedByOwner(Settled settled, Hop hop) {
+        return hop.payment().kind() != Payment.Kind.PAID
+                && hop.payment().from().equals(settled.owner())
+                && hop.sources().stream().anyMatch(source -> source.coin().id().equals(settled.coin()));
     }
 
     private void rounds(Executed event) {

@@ -1,33 +1,38 @@
 package org.kingcobra.workload.market;
 
-import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
+import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.OpenedEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
+import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.Money;
-import org.kingcobra.mac.wire.SignedSlip;
-import org.kingcobra.mac.wire.Slip;
+import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.market.MarketCommands.ReplyToRequest;
 import org.kingcobra.market.MarketEvents;
 import org.kingcobra.market.PurchaseOrder;
@@ -42,12 +47,24 @@ import org.kingcobra.workload.market.ActivityCounts.Kind;
  * payee and deadline, and the holder of its coins afterwards. The services are compared with it after each batch.
  */
 final class MarketModel implements Model {
-    /** Coins in escrow. They go to the payee if released before the deadline, and back to the payer otherwise. */
-    record Deal(ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {}
+    /** The clocks run fast, so a retry can come many days after its first attempt. */
+    static final Duration ID_RETENTION = Duration.ofDays(3_650);
+
+    /** A coin in escrow. It goes to the payee if released before the deadline, and back to the payer otherwise. */
+    record Deal(ClientId payer, ClientId payee, Coin coin, long deadlineMicros) {
+        boolean isReservationFor(PaymentSlip slip) {
+            return payer.equals(payee)
+                    && payer.equals(slip.payer())
+                    && coin.to(slip.receiver()).equals(slip.spend());
+        }
+    }
 
     /** The holder of a coin after its deal has ended. */
     record Settled(CoinId coin, ClientId owner, String how) {}
 
+    private record UsedId(ClientId client, String id) {}
+
+    private final Map<UsedId, Outcome> outcomes = new HashMap<>(); // never iterated
     private final TreeMap<EscrowId, Deal> open = new TreeMap<>();
     private final List<Settled> settled = new ArrayList<>();
     private final List<String> wrong = new ArrayList<>();
@@ -128,18 +145,32 @@ final class MarketModel implements Model {
 
     @Override
     public void answered(int service, Ordered command, Reply reply) {
-        try {
-            switch (service) {
-                case Ledger.TAG -> transferred(reply);
-                case NamedRequest.TAG -> {
-                    ledger(command.payload(), command.client(), reply);
-                    fusion(command.payload(), command.client(), reply);
-                    market(command.payload(), command.client(), reply);
-                }
-                default -> {} // this command creates no obligation
-            }
-        } catch (InvalidProtocolBufferException e) {
-            // a dishonest client sent this, and it was refused
+        answered(service, command.payload(), command.client(), reply);
+    }
+
+    private void answered(int service, ByteString payload, ClientId signer, Reply reply) {
+        if (service == NamedRequest.TAG) {
+            NamedRequest.decode(payload, ExecuteOnce.class)
+                    .ifPresent(attempt -> NamedRequest.answer(attempt, reply)
+                            .value()
+                            .filter(Outcome::isFinal)
+                            .ifPresent(outcome -> attempted(attempt, signer, outcome)));
+            ledger(payload, signer, reply);
+            fusion(payload, signer, reply);
+            market(payload, signer, reply);
+        }
+    }
+
+    /** A retry under a request id has no effect, and gets the first outcome. */
+    private void attempted(ExecuteOnce attempt, ClientId signer, Outcome outcome) {
+        Outcome first = outcomes.put(new UsedId(signer, attempt.id()), outcome);
+        if (outcome.equals(first)) {
+            tally.count(Kind.RETRIES);
+        } else if (first != null
+                && nowMicros - first.agreedTimeMicros() < TimeUnit.MICROSECONDS.convert(ID_RETENTION)) {
+            wrong.add("a retry of " + signer + " gets " + outcome + " instead of " + first);
+        } else {
+            answered(attempt.service(), attempt.payload(), signer, outcome.reply());
         }
     }
 
@@ -151,26 +182,21 @@ final class MarketModel implements Model {
         }
     }
 
-    private void transferred(Reply reply) {
-        if (reply.isDone()) {
-            tally.count(Kind.PAYMENTS);
-        }
-    }
-
-    private void ledger(ByteString payload, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
-        Optional<Redeem> redeem = NamedRequest.decode(payload, Redeem.class);
-        if (redeem.isPresent()) {
-            redeem(redeem.get(), signer, reply);
-        }
+    private void ledger(ByteString payload, ClientId signer, Reply reply) {
+        NamedRequest.decode(payload, Redeem.class).ifPresent(redeem -> redeem(redeem, signer, reply));
         if (!reply.isDone()) {
             return;
         }
         NamedRequest.decode(payload, OpenEscrow.class).ifPresent(hold -> {
-            List<CoinId> coins =
-                    hold.coins().stream().map(coin -> new CoinId(coin.serial())).toList();
-            open.put(
-                    NamedRequest.answer(hold, reply).orThrow(),
-                    new Deal(signer, hold.payee(), coins, hold.deadlineMicros()));
+            OpenedEscrow opened = NamedRequest.answer(hold, reply).orThrow();
+            open.put(opened.escrow(), new Deal(signer, hold.payee(), opened.coin(), hold.deadlineMicros()));
+            if (opened.coin().value() != hold.amount()) {
+                wrong.add(hold + " locks " + opened.coin());
+            }
+        });
+        NamedRequest.decode(payload, Transfer.class).ifPresent(transfer -> {
+            tally.count(Kind.PAYMENTS);
+            transfer.spends().forEach(cheats::transferred);
         });
         NamedRequest.decode(payload, Money.Release.class).ifPresent(release -> {
             tally.count(Kind.PAYMENTS);
@@ -179,28 +205,30 @@ final class MarketModel implements Model {
         NamedRequest.decode(payload, Money.Refund.class).ifPresent(refund -> end(refund.escrow(), signer, false));
     }
 
-    /** Coins that were reserved go to the receiver whom the slip names, if the slip is redeemed in time. */
-    private void redeem(Redeem redeem, ClientId signer, Reply reply) throws InvalidProtocolBufferException {
-        Slip slip = Slip.parseFrom(SignedSlip.parseFrom(redeem.slip()).getSlip());
+    /** A reserved coin goes to the receiver whom the slip names, if the slip is redeemed in time. */
+    private void redeem(Redeem redeem, ClientId signer, Reply reply) {
+        PaymentSlip slip = redeem.slip();
         boolean isPaid = NamedRequest.answer(redeem, reply)
                 .value()
                 .filter(Redeemed::isPaid)
                 .isPresent();
-        if (!signer.key().equals(slip.getReceiver()) || slip.getDeadlineMicros() <= nowMicros) {
+        if (!signer.equals(slip.receiver()) || slip.deadlineMicros() <= nowMicros) {
             if (isPaid) {
                 wrong.add(
                         signer + " was paid at " + nowMicros + " by a slip that names another receiver or has expired");
             }
             return;
         }
-        cheats.redeemed(slip, signer, isPaid);
-        EscrowId reservation = new EscrowId(
-                Ledger.TAG, slip.getPayer().concat(ByteString.copyFrom(Longs.toByteArray(slip.getEscrow()))));
+        cheats.redeemed(slip, isPaid);
+        Optional<EscrowId> reservation = open.entrySet().stream()
+                .filter(entry -> entry.getValue().isReservationFor(slip))
+                .map(Map.Entry::getKey)
+                .findFirst();
         if (isPaid) {
             tally.count(Kind.SLIPS);
-            settle(reservation, signer, "by a slip");
-        } else if (open.containsKey(reservation)) {
-            wrong.add("a slip is not honoured although its coins are reserved: " + slip + reply);
+            reservation.ifPresent(id -> settle(id, signer, "by a slip"));
+        } else if (reservation.isPresent()) {
+            wrong.add("a slip is not honoured although its coin is reserved: " + slip + reply);
         }
     }
 
@@ -298,6 +326,6 @@ final class MarketModel implements Model {
 
     private void settle(EscrowId id, ClientId owner, String how) {
         Optional.ofNullable(open.remove(id))
-                .ifPresent(deal -> deal.coins().forEach(coin -> settled.add(new Settled(coin, owner, how))));
+                .ifPresent(deal -> settled.add(new Settled(deal.coin().id(), owner, how)));
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.Court;
@@ -68,6 +69,7 @@ final class MarketSession implements Session {
                 Court.mount(CourtRules.defaults(authority, setting.clients())
                         .withBond(BOND)
                         .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))),
+                IdempotencyService.mount(MarketModel.ID_RETENTION),
                 Services.mount("claims", DisputingService::new));
     }
 
@@ -78,7 +80,7 @@ final class MarketSession implements Session {
 
     @Override
     public Actor actor(int client, RandomStream random) {
-        Role role = new Role(client, setting, calendar, mail, new TreeMap<>(), failures, tally);
+        Role role = new Role(client, setting, calendar, mail, new Outbox(), new TreeMap<>(), failures, tally);
         return new Participant(role, setting.size(), random, activities);
     }
 

@@ -3,14 +3,11 @@ package org.kingcobra.workload.market;
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
-import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientMemory;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.model.ClientId;
@@ -20,7 +17,6 @@ import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.PaymentSlip;
-import org.kingcobra.mac.Wallet;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.ClientProgram;
 import org.kingcobra.sim.workload.Setting;
@@ -28,7 +24,7 @@ import org.kingcobra.sim.workload.Size;
 
 /**
  * A simulated user that pays, trades, measures and judges. It has two devices, of which one runs at a time. Its program
- * sometimes crashes, and restarts with only the state that its client classes have stored on that device.
+ * sometimes crashes, and restarts with only the {@link Outbox} of one device.
  */
 final class Participant extends ClientProgram {
     private static final int ONE_IN_CRASHES = 12;
@@ -64,6 +60,7 @@ final class Participant extends ClientProgram {
             Setting setting,
             MarketClock calendar,
             Map<ClientId, Mail> mail,
+            Outbox outbox,
             Map<String, Integer> setupAttempts,
             List<Thrown> failures,
             ActivityCounts tally) {
@@ -143,7 +140,6 @@ final class Participant extends ClientProgram {
     private final Role role;
     private final RandomStream random;
     private final Activities program;
-    private final ImmutableList<Device> devices = ImmutableList.of(new Device(), new Device());
     private ImmutableList<Activity> activities = ImmutableList.of();
 
     Participant(Role role, Size size, RandomStream random, Activities program) {
@@ -165,7 +161,7 @@ final class Participant extends ClientProgram {
     /** On either of two devices with one key. */
     @Override
     protected void start(Client client) {
-        random.pick(devices).open(client);
+        role.outbox().startOnAnyDevice(random);
         activities = program.start(role, client, random);
     }
 
@@ -184,35 +180,5 @@ final class Participant extends ClientProgram {
     @Override
     protected RequestedOperation harmlessQuestion() {
         return RequestedOperation.of(new TotalSupply());
-    }
-
-    /** The state of one device that survives a crash: the records of its client classes. */
-    static final class Device {
-        private static final class Memory implements ClientMemory {
-            private final List<ByteString> entries = new ArrayList<>();
-
-            @Override
-            public List<ByteString> read() {
-                return List.copyOf(entries);
-            }
-
-            @Override
-            public void append(ByteString entry) {
-                entries.add(entry);
-            }
-
-            @Override
-            public void replace(List<ByteString> others) {
-                entries.clear();
-                entries.addAll(others);
-            }
-        }
-
-        private final Memory wallet = new Memory();
-
-        /** Call it before the client classes are created. */
-        void open(Client client) {
-            Wallet.open(client, wallet);
-        }
     }
 }

@@ -7,37 +7,40 @@ import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
+import org.kingcobra.mac.MacTransaction;
 import org.kingcobra.mac.Money;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Role;
 
 /** Payments, and escrows that are released, refunded or run out. */
 final class PaymentActivity extends Activity {
-    /** The only denomination, so that any coin pays for anything. */
+    /** The value of each minted coin, and the price of everything. */
     static final long VALUE = 1;
 
-    private static final int COINS_EACH = 36;
     private static final int READINGS_MAX = 4;
     private static final int KINDS = 12;
 
-    private final MacClient wallet;
+    private final MacClient ledger;
     private final List<MacCoin> hand = new ArrayList<>();
     private final ArrayDeque<EscrowId> held = new ArrayDeque<>();
     private boolean isQuerying;
 
     PaymentActivity(Role role, Client client, RandomStream random) {
         super(role, client, random);
-        this.wallet = new MacClient(client);
-        role.expect(wallet.settle());
+        this.ledger = new MacClient(client);
+        role.outbox().retry(client, Transfer.class).forEach(role::expect);
     }
 
     /** The mint gives every client its first coins. */
     void mintOnce() {
         if (role.isFounder()) {
-            role.all().forEach(one -> once("coins for " + one, () -> new Mint(VALUE, COINS_EACH, one)));
+            role.all().forEach(one -> once("coins for " + one, () -> new Mint(VALUE, Ledger.COINS_MAX, one)));
         }
     }
 
@@ -50,16 +53,15 @@ final class PaymentActivity extends Activity {
             }
         }
         switch (random.below(KINDS)) {
-            case 0, 1, 2 ->
-                take().ifPresent(coin ->
-                        role.expect(coin.move(receiver()).thenAccept(moves -> hand.addAll(moves.inHand()))));
+            case 0, 1, 2 -> take().ifPresent(coin -> pay(ledger.transaction().pay(coin, receiver())));
             case 3 -> payTwice();
-            case 4, 5, 6 -> take().ifPresent(this::hold);
+            case 4, 5, 6 -> hold();
             case 7, 8 -> Optional.ofNullable(held.poll()).ifPresent(escrow -> send(new Money.Release(escrow)));
             case 9 ->
                 Optional.ofNullable(role.mail(role.id()).escrows().poll())
                         .ifPresent(escrow -> send(new Money.Refund(escrow)));
-            case 10 -> take().ifPresent(coin -> role.expect(coin.retire()));
+            case 10 ->
+                take().filter(coin -> coin.denomination() == VALUE).ifPresent(coin -> role.expect(coin.retire()));
             default -> look();
         }
     }
@@ -80,7 +82,7 @@ final class PaymentActivity extends Activity {
     private void look() {
         if (!isQuerying) {
             isQuerying = true;
-            role.expect(wallet.coins().thenAccept(coins -> {
+            role.expect(ledger.coins().thenAccept(coins -> {
                 isQuerying = false;
                 hand.clear();
                 coins.value().ifPresent(hand::addAll);
@@ -88,26 +90,28 @@ final class PaymentActivity extends Activity {
         }
     }
 
-    /** Moves two coins in one command, either atomically or independently. */
+    /** Moves two coins in one command. */
     private void payTwice() {
         Optional<MacCoin> first = take();
         Optional<MacCoin> second = first.flatMap(any -> take());
         if (second.isPresent()) {
-            var payment = wallet.transaction().pay(first.get(), receiver()).pay(second.get(), receiver());
-            role.expect((random.below(2) == 0 ? payment.submit() : payment.submitEach())
-                    .thenAccept(moves -> hand.addAll(moves.inHand())));
+            pay(ledger.transaction().pay(first.get(), receiver()).pay(second.get(), receiver()));
         } else {
             first.ifPresent(hand::add);
         }
     }
 
-    private void hold(MacCoin coin) {
+    private void pay(MacTransaction payment) {
+        role.expect(role.outbox().send(client, payment.transfer()));
+    }
+
+    private void hold() {
         ClientId payee = receiver();
         long deadline = role.calendar().readingAfter(1 + random.below(READINGS_MAX));
-        role.expect(wallet.hold(List.of(coin), payee, deadline)
-                .thenAccept(answer -> answer.value().ifPresent(escrow -> {
-                    held.add(escrow);
-                    role.mail(payee).escrows().add(escrow);
+        role.expect(client.submit(new OpenEscrow(payee, VALUE, deadline))
+                .thenAccept(answer -> answer.value().ifPresent(opened -> {
+                    held.add(opened.escrow());
+                    role.mail(payee).escrows().add(opened.escrow());
                 })));
     }
 }

@@ -1,7 +1,6 @@
 package org.kingcobra.workload.market;
 
 import java.util.ArrayDeque;
-import java.util.List;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.BlankSlip;
@@ -13,21 +12,24 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Role;
 
 /**
- * Payment slips. Each step is separate, so that payer and receiver can crash between any two. Coins are reserved, and
+ * Payment slips. Each step is separate, so that payer and receiver can crash between any two. A coin is reserved, and
  * the slip is signed, handed over and redeemed, perhaps late or twice. A cheat reserves nothing and promises one coin
- * to everybody.
+ * to everybody. It often spends that coin at once, because a coin that its next fee takes would prove nothing.
  */
 final class SlipActivity extends Activity {
     private static final int READINGS_MAX = 4;
 
-    private final MacClient wallet;
+    /** Busy victims must still be in time for some slips. */
+    private static final int CHEAT_READINGS_MAX = 64;
+
+    private final MacClient ledger;
     private final PaymentActivity paying;
     private final ArrayDeque<BlankSlip> blank = new ArrayDeque<>();
     private final ArrayDeque<PaymentSlip> signed = new ArrayDeque<>();
 
     SlipActivity(Role role, Client client, RandomStream random, PaymentActivity paying) {
         super(role, client, random);
-        this.wallet = new MacClient(client);
+        this.ledger = new MacClient(client);
         this.paying = paying;
     }
 
@@ -40,8 +42,10 @@ final class SlipActivity extends Activity {
             signed.add(sign(blank.remove()));
         } else if (!received.isEmpty() && random.below(2) == 0) {
             bring(received.remove());
+        } else if (role.isCheat()) {
+            paying.take().ifPresent(this::promiseToAll);
         } else {
-            paying.take().ifPresent(role.isCheat() ? this::promiseToAll : this::reserve);
+            reserve();
         }
     }
 
@@ -49,12 +53,12 @@ final class SlipActivity extends Activity {
         return role.calendar().readingAfter(1 + random.below(READINGS_MAX));
     }
 
-    private void reserve(MacCoin coin) {
-        role.expect(wallet.reserve(List.of(coin), deadlineMicros())
+    private void reserve() {
+        role.expect(ledger.reserve(PaymentActivity.VALUE, deadlineMicros())
                 .thenAccept(answer -> answer.value().ifPresent(blank::add)));
     }
 
-    /** The receiver is another participant, or the payer itself, which then gets the coins back. */
+    /** The receiver is another participant, or the payer itself, which then gets the coin back. */
     private PaymentSlip sign(BlankSlip slip) {
         return slip.payTo(random.below(4) == 0 ? role.id() : role.other(random), role.signer());
     }
@@ -64,18 +68,21 @@ final class SlipActivity extends Activity {
     }
 
     private void bring(PaymentSlip slip) {
-        role.expect(wallet.redeem(slip));
+        role.expect(ledger.redeem(slip));
         if (random.below(4) == 0) {
             handOver(slip); // the slip will be redeemed again
         }
     }
 
     private void promiseToAll(MacCoin coin) {
-        long deadline = deadlineMicros();
+        long deadline = role.calendar().readingAfter(1 + random.below(CHEAT_READINGS_MAX));
+        if (random.below(2) == 0) {
+            role.expect(coin.move(role.other(random)));
+        }
         for (ClientId receiver : role.all()) {
             if (!receiver.equals(role.id())) {
-                List<Spend> spends = List.of(new Spend(coin.id(), coin.hop(), receiver));
-                handOver(PaymentSlip.sign(role.group(), role.signer(), 0, spends, deadline));
+                Spend spend = new Spend(coin.id(), coin.hop(), receiver);
+                handOver(PaymentSlip.sign(role.group(), role.signer(), spend, deadline));
             }
         }
     }

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
@@ -44,7 +46,6 @@ final class TradeActivity extends Activity {
     /** A buyer remembers a purchase until it has looked it up. */
     private static final int PURCHASES_AT_ONCE = 2;
 
-    private final MarketClient market;
     private final Optional<CourtActivity> court;
     private final PaymentActivity paying;
     private final MessageIds ids;
@@ -56,7 +57,7 @@ final class TradeActivity extends Activity {
             Role role, Client client, RandomStream random, PaymentActivity paying, Optional<CourtActivity> court) {
         super(role, client, random);
         this.court = court;
-        this.market = new MarketClient(client);
+        MarketClient market = new MarketClient(client);
         this.paying = paying;
         this.ids = MessageIds.of(role.id(), -1, () -> role.calendar().nowMicros() / 1_000);
         market.onRequests(TYPE, request -> {
@@ -65,9 +66,7 @@ final class TradeActivity extends Activity {
             }
         });
         market.onReplies(this::inspect);
-        role.expect(market.settle()
-                .thenAccept(settled -> settled.orThrow()
-                        .forEach(one -> one.answer().value().ifPresent(request -> bought.add(request.id())))));
+        role.outbox().retry(client, PurchaseOrder.class).forEach(this::remember);
     }
 
     @Override
@@ -109,13 +108,16 @@ final class TradeActivity extends Activity {
                 TYPE,
                 random.below(4) > 0 ? Optional.of(seller()) : Optional.empty(),
                 PaymentActivity.VALUE,
-                random.below(2) == 0 ? List.of(coin.id()) : List.of(),
+                random.below(2) == 0 && coin.denomination() == PaymentActivity.VALUE ? List.of(coin.id()) : List.of(),
                 0,
                 ByteString.copyFromUtf8(
                         random.below(3) == 0 ? "the usual" : "text " + coin.id().serial()),
                 terms());
-        role.expect(market.request(order)
-                .thenAccept(answer -> answer.value().ifPresent(request -> bought.add(request.id()))));
+        remember(role.outbox().send(client, order));
+    }
+
+    private void remember(CompletableFuture<Answer<ServiceRequest>> order) {
+        role.expect(order.thenAccept(answer -> answer.value().ifPresent(request -> bought.add(request.id()))));
     }
 
     /** Some orders sign a warranty that not every seller gives, or terms that the type does not have. */

@@ -28,17 +28,19 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtRules;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.OpenedEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
@@ -46,7 +48,6 @@ import org.kingcobra.market.MarketService;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /** Feeds the services and their model different commands, and expects the invariants to notice. */
@@ -87,18 +88,16 @@ class MarketInvariantsTest {
     }
 
     private static RequestedOperation spend(int serial, int hop, Identity receiver) {
-        return new RequestedOperation(
-                Ledger.TAG, LedgerCommands.transfer(List.of(new Spend(new CoinId(serial), hop, receiver.id()))));
+        return RequestedOperation.of(new Transfer(List.of(new Spend(new CoinId(serial), hop, receiver.id()))));
     }
 
     private static RequestedOperation hold(Identity receiver) {
-        return RequestedOperation.of(new OpenEscrow(List.of(new Spend(new CoinId(1), 0, receiver.id())), DEADLINE));
+        return RequestedOperation.of(new OpenEscrow(receiver.id(), 1, DEADLINE));
     }
 
-    private static RequestedOperation slip(long escrow, Identity receiver) {
-        List<Spend> spends = List.of(new Spend(new CoinId(1), 0, receiver.id()));
-        return RequestedOperation.of(
-                new Redeem(PaymentSlip.sign(ServiceHarness.groupId(), ALICE, escrow, spends, DEADLINE)));
+    private static RequestedOperation slip(long serial, Identity receiver) {
+        Spend spend = new Spend(new CoinId(serial), 0, receiver.id());
+        return RequestedOperation.of(new Redeem(PaymentSlip.sign(ServiceHarness.groupId(), ALICE, spend, DEADLINE)));
     }
 
     private Reply order(Identity who, RequestedOperation command) {
@@ -150,8 +149,8 @@ class MarketInvariantsTest {
         order(MINT, RequestedOperation.of(new Mint(1, 3, ALICE.id())));
     }
 
-    private static EscrowId escrow(Reply held) {
-        return Answer.of(held, RecordCodec.of(EscrowId.class)).orThrow();
+    private static OpenedEscrow opened(Reply held) {
+        return Answer.of(held, RecordCodec.of(OpenedEscrow.class)).orThrow();
     }
 
     private List<InvariantId> found() {
@@ -162,8 +161,8 @@ class MarketInvariantsTest {
     void promisesThatAreKeptViolateNothing() {
         begin();
         Reply held = order(ALICE, hold(BOB));
-        order(ALICE, RequestedOperation.of(new Money.Release(escrow(held))));
-        order(ALICE, RequestedOperation.of(new OpenEscrow(List.of(new Spend(new CoinId(2), 0, CAROL.id())), DEADLINE)));
+        order(ALICE, RequestedOperation.of(new Money.Release(opened(held).escrow())));
+        order(ALICE, hold(CAROL));
         advanceTo(DEADLINE);
         assertEquals(List.of(), found());
     }
@@ -182,44 +181,39 @@ class MarketInvariantsTest {
         begin();
         Reply held = order(ALICE, hold(BOB), hold(CAROL));
         assertEquals(List.of(), found());
-        order(ALICE, RequestedOperation.of(new Money.Release(escrow(held))));
+        order(ALICE, RequestedOperation.of(new Money.Release(opened(held).escrow())));
         assertEquals(List.of(DEADLINES_ARE_MET), found());
     }
 
     /** The model learns of the refund and of the payment together, as it does within one batch. */
-    private List<String> payAllAfterARefund(ClientId payee) {
+    @Test
+    void aRefundedCoinMayGoToTheCourtInTheSameBatch() {
         begin();
+        order(MINT, RequestedOperation.of(new Mint(97, 1, ALICE.id())));
         order(ALICE, hold(BOB));
         harness.advanceTo(DEADLINE);
         model.onTime(DEADLINE);
-        assertTrue(
-                order(ALICE, RequestedOperation.of(new Money.Pay(payee, 3, ""))).isDone());
-        return findings.list().stream()
-                .map(Violation::toString)
-                .filter(violation -> violation.contains("at the deadline"))
-                .toList();
-    }
-
-    @Test
-    void aRefundedCoinMayGoToTheCourtInTheSameBatch() {
-        assertEquals(List.of(), payAllAfterARefund(Money.account(Court.TAG)));
+        assertTrue(order(ALICE, RequestedOperation.of(new Join("alice"))).isDone());
+        assertEquals(0, harness.service(LedgerService.class).balance(ALICE.id()));
+        assertEquals(List.of(), found());
     }
 
     @Test
     void aRefundedCoinThatIsPaidToTheEscrowsPayeeIsFound() {
-        assertEquals(1, payAllAfterARefund(BOB.id()).size());
+        begin();
+        Reply held = order(ALICE, hold(BOB));
+        harness.client(ALICE).call(new Money.Release(opened(held).escrow()));
+        advanceTo(DEADLINE);
+        assertEquals(List.of(DEADLINES_ARE_MET), found());
+        assertTrue(findings.list().toString().contains("at the deadline"));
     }
 
     @Test
-    void aSlipThatIsNotHonouredThoughItsCoinsAreReservedIsFound() {
+    void aSlipThatIsNotHonouredThoughItsCoinIsReservedIsFound() {
         begin();
-        order(ALICE, hold(ALICE));
-        order(BOB, slip(1, BOB));
+        order(BOB, slip(opened(order(ALICE, hold(ALICE))).coin().serial(), BOB));
         assertEquals(List.of(), found());
-        order(ALICE, RequestedOperation.of(new OpenEscrow(List.of(new Spend(new CoinId(2), 0, ALICE.id())), DEADLINE)));
-        RequestedOperation second = RequestedOperation.of(new Redeem(PaymentSlip.sign(
-                ServiceHarness.groupId(), ALICE, 2, List.of(new Spend(new CoinId(2), 0, BOB.id())), DEADLINE)));
-        order(BOB, REFUSED, second);
+        order(BOB, REFUSED, slip(opened(order(ALICE, hold(ALICE))).coin().serial(), BOB));
         assertEquals(List.of(DEADLINES_ARE_MET), found());
     }
 
@@ -227,9 +221,9 @@ class MarketInvariantsTest {
     @Test
     void aConvictionOfAnHonestClientIsFound() {
         begin();
-        order(BOB, slip(0, BOB));
+        order(BOB, slip(1, BOB));
         assertEquals(List.of(), found());
-        order(CAROL, slip(0, CAROL));
+        order(CAROL, slip(1, CAROL));
         assertEquals(List.of(NO_FALSE_ACCUSATION), found());
     }
 
@@ -237,8 +231,8 @@ class MarketInvariantsTest {
     void aConvictedCheatViolatesNothing() {
         invariants = invariants(Set.of(ALICE.id()));
         begin();
-        order(BOB, slip(0, BOB));
-        order(CAROL, slip(0, CAROL));
+        order(BOB, slip(1, BOB));
+        order(CAROL, slip(1, CAROL));
         assertEquals(List.of(), found());
     }
 
@@ -246,8 +240,8 @@ class MarketInvariantsTest {
     void aProvenCheatWithoutAConvictionIsFound() {
         invariants = invariants(Set.of(ALICE.id()));
         begin();
-        order(BOB, slip(0, BOB));
-        order(CAROL, REFUSED, slip(0, CAROL));
+        order(BOB, slip(1, BOB));
+        order(CAROL, REFUSED, slip(1, CAROL));
         assertEquals(List.of(FAULTS_ARE_REPORTED), found());
     }
 }

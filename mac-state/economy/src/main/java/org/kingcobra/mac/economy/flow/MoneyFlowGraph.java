@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jgrapht.Graph;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.HopReader.CoinMove;
+import org.kingcobra.mac.Payment;
 
 /**
  * An immutable directed graph of payments, with one edge for all payments from one party to another. Amounts are whole
@@ -83,13 +83,14 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
         return new Builder<>();
     }
 
-    /**
-     * The graph of a ledger's hops, such as {@code MacClient.hops()}. Each hop counts as a payment, and the mint is the payer of new
-     * coins.
-     */
-    public static MoneyFlowGraph<ClientId> of(Iterator<CoinMove> hops) {
+    /** The graph of a ledger's payments, without splits and merges. The mint pays new coins, and gets retired ones. */
+    public static MoneyFlowGraph<ClientId> of(Iterator<Payment> payments) {
         Builder<ClientId> builder = builder();
-        hops.forEachRemaining(hop -> builder.add(hop.payer(), hop.payee(), hop.value()));
+        payments.forEachRemaining(payment -> {
+            if (payment.kind() != Payment.Kind.CHANGED) {
+                builder.add(payment.from(), payment.to(), payment.amount());
+            }
+        });
         return builder.build();
     }
 

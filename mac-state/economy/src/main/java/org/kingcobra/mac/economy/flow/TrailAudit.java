@@ -8,32 +8,33 @@ import java.util.TreeMap;
 
 /**
  * Finds gaps in the trails of coins. A coin that leaves another party than the one that last got it has moved unseen:
- * that is hidden money. A removed last hop of a coin leaves no gap. Memory grows with the coins, not with the hops. It
- * is not thread-safe.
+ * that is hidden money. A removed payment leaves no gap until one of its coins is spent. Memory grows with the living
+ * coins, not with the payments. It is not thread-safe.
  */
 public final class TrailAudit<P> {
     /** The most gaps that are listed. All are counted. */
     public static final int LISTED_MAX = 100;
 
-    /** A hop that does not follow from the coin's previous hop. */
+    /** A coin that its payer has spent without having got it. */
     public record Gap<P>(long coin, long position, P payer, long amount) {}
 
     private record Holding<P>(long position, P holder) {}
 
     private final Map<Long, Holding<P>> coins = new TreeMap<>();
     private final List<Gap<P>> listed = new ArrayList<>();
+    private long seen;
     private long gaps;
     private long hiddenAmount;
 
     /**
-     * Adds a coin's next hop.
+     * Adds a coin that a payment took from its payer. Add these before the coins that the payment gave.
      *
-     * @param position the hop's position in the coin's trail, 0 for its issue
+     * @param position how often the coin had moved before this payment
      */
-    public void add(long coin, long position, P payer, P payee, long amount) {
-        Holding<P> last = coins.put(coin, new Holding<>(position, payee));
-        boolean follows = last == null ? position == 0 : position == last.position + 1 && payer.equals(last.holder);
-        if (!follows) {
+    public void take(long coin, long position, P payer, long amount) {
+        Holding<P> last = coins.remove(coin);
+        seen += last == null ? 1 : 0;
+        if (!new Holding<>(position, payer).equals(last)) {
             gaps++;
             hiddenAmount = LongMath.saturatedAdd(hiddenAmount, amount);
             if (listed.size() < LISTED_MAX) {
@@ -42,15 +43,19 @@ public final class TrailAudit<P> {
         }
     }
 
-    /** Adds the hop by which a party got a coin as change. Any party may have handed that coin in, so only its position must follow. */
-    public void addChange(long coin, long position, P payee, long amount) {
-        Holding<P> last = coins.get(coin);
-        add(coin, position, last == null ? payee : last.holder, payee, amount);
+    /**
+     * Adds a coin that a payment gave to its payee, or to its payer as change.
+     *
+     * @param position how often the coin has moved, 0 at its issue
+     */
+    public void give(long coin, long position, P holder) {
+        coins.put(coin, new Holding<>(position, holder));
+        seen += position == 0 ? 1 : 0;
     }
 
     /** The number of coins seen so far. */
-    public int coins() {
-        return coins.size();
+    public long coins() {
+        return seen;
     }
 
     /** The number of gaps found so far. */

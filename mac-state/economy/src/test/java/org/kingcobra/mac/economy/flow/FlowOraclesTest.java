@@ -185,12 +185,14 @@ class FlowOraclesTest {
     @Test
     void aMissingHopIsHiddenMoney() {
         TrailAudit<String> audit = new TrailAudit<>();
-        audit.add(1, 0, "mint", "a", 5);
-        audit.add(1, 1, "a", "b", 5);
+        audit.give(1, 0, "a");
+        audit.take(1, 0, "a", 5);
+        audit.give(1, 1, "b");
         assertEquals(0, audit.gaps());
-        audit.add(1, 4, "b", "c", 5);
-        audit.add(1, 5, "d", "a", 5);
-        audit.add(2, 1, "a", "b", 100);
+        audit.take(1, 3, "b", 5);
+        audit.give(1, 4, "c");
+        audit.take(1, 4, "d", 5);
+        audit.take(2, 0, "a", 100);
         assertEquals(110, audit.hiddenAmount());
     }
 

@@ -41,7 +41,7 @@ class IndexProperties {
                             .solve()
                             .prices();
                     return new Period(
-                            new Supply(999, money + 7, money, 0, 7, 0),
+                            new Supply(999, money + 7, money, 0, 7),
                             List.of(
                                     new Sale("a", 1, Math.round(prices.get(0))),
                                     new Sale("b", 1, Math.round(prices.get(1)))));

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bench;
-
-import org.jspecify.annotations.NullMarked;

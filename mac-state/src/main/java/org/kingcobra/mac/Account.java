@@ -1,0 +1,110 @@
+package org.kingcobra.mac;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.kingcobra.bft.RefusedException;
+
+/**
+ * The money of one key. It lists the free coins itself, so a payment chooses its coins without a search.
+ *
+ * @param coins the free coins, ascending by value and then by serial number
+ * @param escrowed the value of the key's coins in escrow
+ * @param newest the newest line of the key's statement
+ */
+record Account(List<Coin> coins, long escrowed, StatementBook.Position newest) {
+    static final Account EMPTY = new Account(List.of(), 0, StatementBook.Position.START);
+
+    private static final int PACKED_COIN_BYTES_MAX = 30;
+    private static final Comparator<Coin> BY_VALUE =
+            Comparator.comparingLong(Coin::value).thenComparingLong(Coin::serial);
+
+    /**
+     * The stored form. Every payment rewrites two accounts, and bytes are much cheaper than a list of records.
+     *
+     * @param coins the serial number, hop and value of each coin, as varints
+     */
+    record Packed(ByteString coins, long escrowed, StatementBook.Position newest) {
+        Account unpack() {
+            List<Coin> all = new ArrayList<>(Ledger.COINS_MAX);
+            CodedInputStream in = coins.newCodedInput();
+            try {
+                while (!in.isAtEnd()) {
+                    all.add(new Coin(in.readUInt64(), in.readUInt64(), in.readUInt64()));
+                }
+            } catch (IOException e) {
+                throw new IllegalStateException("expected three numbers for each coin", e);
+            }
+            return new Account(all, escrowed, newest);
+        }
+    }
+
+    Packed pack() {
+        byte[] bytes = new byte[PACKED_COIN_BYTES_MAX * coins.size()];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        try {
+            for (Coin coin : coins) {
+                out.writeUInt64NoTag(coin.serial());
+                out.writeUInt64NoTag(coin.hop());
+                out.writeUInt64NoTag(coin.value());
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("expected room for each coin", e);
+        }
+        return new Packed(ByteString.copyFrom(bytes, 0, out.getTotalBytesWritten()), escrowed, newest);
+    }
+
+    long free() {
+        return Coin.valueOf(coins);
+    }
+
+    long total() {
+        return free() + escrowed;
+    }
+
+    /** Selects the smallest coin that covers an amount, or else the largest coins. It refuses only for lack of money. */
+    List<Coin> covering(long amount) {
+        RefusedException.unless(amount > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
+        if (amount > free()) {
+            throw new RefusedException(
+                    LedgerStatus.INSUFFICIENT_FUNDS, LedgerReason.BALANCE_TOO_LOW.with(amount, free()));
+        }
+        for (Coin coin : coins) {
+            if (coin.value() >= amount) {
+                return List.of(coin);
+            }
+        }
+        int first = coins.size();
+        for (long lacking = amount; lacking > 0; lacking -= coins.get(first).value()) {
+            first--;
+        }
+        return coins.subList(first, coins.size());
+    }
+
+    Account with(List<Coin> added) {
+        List<Coin> all = new ArrayList<>(coins);
+        all.addAll(added);
+        all.sort(BY_VALUE);
+        return new Account(all, escrowed, newest);
+    }
+
+    Account without(List<Coin> removed) {
+        List<Coin> rest = new ArrayList<>(coins);
+        removed.forEach(coin -> checkState(rest.remove(coin), "expected %s among the free coins", coin));
+        return new Account(rest, escrowed, newest);
+    }
+
+    Account plusEscrowed(long value) {
+        return new Account(coins, escrowed + value, newest);
+    }
+
+    Account at(StatementBook.Position line) {
+        return new Account(coins, escrowed, line);
+    }
+}

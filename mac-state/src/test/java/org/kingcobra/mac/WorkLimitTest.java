@@ -1,0 +1,168 @@
+package org.kingcobra.mac;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.mac.Cast.ALICE;
+import static org.kingcobra.mac.Cast.BOB;
+import static org.kingcobra.mac.Cast.CAROL;
+import static org.kingcobra.mac.Cast.CONFIGURATION;
+import static org.kingcobra.mac.Cast.HOUR;
+import static org.kingcobra.mac.Cast.MINT;
+import static org.kingcobra.mac.Cast.key;
+
+import com.google.common.collect.Lists;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.Transfer;
+import org.kingcobra.mac.Money.Hold;
+import org.kingcobra.mac.Money.Pay;
+import org.kingcobra.mac.Money.Release;
+import org.kingcobra.mac.Money.ReleasePart;
+import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
+import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
+import org.kingcobra.mac.exchange.LimitOrder.Side;
+import org.kingcobra.mac.exchange.LimitOrder.Validity;
+import org.kingcobra.mac.exchange.Stock;
+import org.kingcobra.mac.exchange.StockExchange;
+
+/**
+ * Nobody can make Alice's request too costly to run. All purses are full, so each payment causes a merge. Each hop
+ * must remove the largest possible hops, both for their age and for Alice's quota, and reads them from stored blocks.
+ */
+class WorkLimitTest {
+    /** The rest of the limit is for a larger ledger, whose entries lie in more blocks. */
+    private static final long STEPS_MAX = EnvelopeWork.CLIENT_STEPS_MAX * 3 / 4;
+
+    private final Cast cast = Cast.ofParties(CONFIGURATION.withRetention(HOUR));
+
+    private void fillPurse(ClientId key) {
+        int lacking = Ledger.COINS_MAX - cast.ledger().holdings(key).size();
+        cast.call(MINT, new Mint(100, lacking, key));
+    }
+
+    /** A payment and its merge each remove a hop that just fails to satisfy them, and then one with the most coins. */
+    private void leaveLargeHops(Identity sender, int payments) {
+        fillPurse(sender.id());
+        for (int i = 0; i < payments; i++) {
+            for (int coins : new int[] {9, Ledger.COINS_MAX, 21, Ledger.COINS_MAX}) {
+                cast.call(
+                        sender,
+                        new Transfer(Lists.transform(
+                                cast.ledger().holdings(sender.id()).subList(0, coins), coin -> coin.to(sender.id()))));
+            }
+        }
+    }
+
+    private void prepareHops(int payments) {
+        leaveLargeHops(BOB, payments);
+        cast.harness.advance(HOUR);
+        leaveLargeHops(ALICE, payments);
+    }
+
+    /** An erasure moves the write buffers into blocks. Bob's hops expire meanwhile. */
+    private void assertCostsAtMost(long stepsMax, Consumer<Invocation> request) {
+        cast.decide(GroupAuthority::erase);
+        do {
+            cast.harness.advance(Duration.ofSeconds(1));
+        } while (new GroupAuthority(cast.harness.client(MINT)).isErasing());
+        cast.storage().limitTo(1);
+        cast.done(ALICE, cast.script(call -> {
+            request.accept(call);
+            long steps = EnvelopeWork.CLIENT_STEPS_MAX - cast.work.stepsLeft();
+            assertTrue(steps <= stepsMax, steps + " steps");
+        }));
+    }
+
+    private static Consumer<Invocation> asClient(Command<?> command) {
+        return call -> call.context()
+                .forward(NamedRequest.TAG, NamedRequest.payloadOf(command))
+                .orThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pay, 130000", "hold, 80000", "release, 60000", "part, 60000"})
+    void oneRequestHasABoundedCost(String request, long stepsMax) {
+        prepareHops(3);
+        fillPurse(CAROL.id());
+        EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 100, HOUR)).escrow();
+        long all = cast.ledger().balance(ALICE.id());
+        assertCostsAtMost(
+                stepsMax,
+                switch (request) {
+                    case "pay" -> asClient(new Pay(CAROL.id(), all));
+                    case "hold" -> call -> call.call(new Hold(CAROL.id(), all - 1, HOUR));
+                    case "release" -> call -> call.call(new Release(escrow));
+                    default -> call -> call.call(new ReleasePart(escrow, CAROL.id(), 1));
+                });
+    }
+
+    @Test
+    void aCommandWithManyPaymentsRemovesOnlyAFewExpiredHops() {
+        leaveLargeHops(BOB, 3);
+        cast.fund(ALICE, 20);
+        cast.harness.advance(HOUR.plusSeconds(1));
+        cast.repeat(ALICE, 20, (call, i) -> call.call(new Pay(CAROL.id(), 1)));
+        assertEquals(4, cast.ledger().hopsAfter(0).get(0).payment().number());
+    }
+
+    @Test
+    @Tag("full")
+    void aTransferToTheMostReceiversFits() {
+        prepareHops(Ledger.COINS_MAX);
+        List<Spend> spends = cast.ledger().holdings(ALICE.id()).stream()
+                .map(coin -> coin.to(key(coin.serial())))
+                .toList();
+        spends.forEach(spend -> fillPurse(spend.receiver()));
+        assertCostsAtMost(STEPS_MAX, asClient(new Transfer(spends)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("full")
+    void anOrderThatMeetsTheMostMakersFits(Side side) {
+        int makers = StockExchange.MATCHES_MAX;
+        prepareHops(makers);
+        cast.call(MINT, new ListStock(new Stock("KC", ALICE.id(), makers, 1, 1)));
+        if (side == Side.BUY) {
+            cast.call(ALICE, order(Side.SELL, makers));
+        }
+        for (int i = 0; i < makers; i++) {
+            Identity maker = ServiceHarness.identity("maker " + i);
+            new GroupAuthority(cast.harness.client(BOB)).permit(maker.id());
+            cast.call(MINT, new MintAmount(7, maker.id()));
+            cast.call(maker, order(Side.BUY, 1));
+            if (side == Side.BUY) {
+                cast.call(maker, order(Side.SELL, 1));
+            }
+            fillPurse(maker.id());
+        }
+        // The exchange's own entries need room, which is not the subject here.
+        assertCostsAtMost(
+                STEPS_MAX,
+                call -> assertEquals(
+                        makers,
+                        call.withoutQuota(() -> call.call(order(side, makers)))
+                                .fills()
+                                .size()));
+    }
+
+    private static PlaceOrder order(Side side, int quantity) {
+        return new PlaceOrder("KC", side, 7, quantity, Validity.GOOD_TILL_CANCELLED);
+    }
+}

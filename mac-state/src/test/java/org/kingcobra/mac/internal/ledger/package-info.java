@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.mac.internal.ledger;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,113 @@
+package org.kingcobra.workload.ledger;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerCommands.Transfer;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.Supply;
+import org.kingcobra.workload.consortium.InvariantViolationException;
+
+/** Feeds a ledger and its model different commands, and expects the model to notice. */
+class LedgerModelTest {
+    private static final Identity ALICE = ServiceHarness.identity("alice");
+    private static final ClientId BOB = ServiceHarness.identity("bob").id();
+    private static final ClientId CAROL = ServiceHarness.identity("carol").id();
+
+    private final LedgerSetup setup = new LedgerSetup(
+            ServiceHarness.groupId(), LedgerConfiguration.defaults(ALICE.id(), 1_000), LedgerSetup.AMPLE_BYTES, 1);
+    private final ServiceHarness harness = ServiceHarness.with(setup.mounts().toArray(Mount[]::new));
+    private final LedgerView ledger = new LedgerView(harness.unwrap(BatchExecutor.class));
+    private final LedgerModel model = new LedgerModel(setup);
+
+    @BeforeEach
+    void mint() {
+        order(new Mint(5, 3, ALICE.id()));
+    }
+
+    @Test
+    void modelAndLedgerAgreeOnPaymentsDoubleSpendsAndRetirements() {
+        order(spend(1, BOB));
+        order(spend(1, CAROL));
+        order(spend(7, CAROL));
+        order(new Retire(List.of(new CoinId(2))));
+        order(new Retire(List.of(new CoinId(2))));
+        order(new Money.Pay(BOB, 3, "tea"));
+        order(new Money.Pay(BOB, 3, "too dear"));
+        model.audit(ledger);
+
+        assertEquals(new Supply(1_000, 15, 10, 0, 5), model.accounts.supply());
+    }
+
+    @Test
+    void aCoinThatWentToTheWrongReceiverIsFound() {
+        assertFound("the payment should be", spend(1, CAROL), spend(1, BOB));
+    }
+
+    @Test
+    void anotherCoinOfTheSameValueIsFound() {
+        assertFound("coin 1 has gone from", spend(2, BOB), spend(1, BOB));
+    }
+
+    @Test
+    void valueThatNobodyMintedIsFound() {
+        assertFound("no request explains", new Mint(5, 1, BOB), new TotalSupply());
+    }
+
+    @Test
+    void aCoinThatIsGoneThoughNobodyRetiredItIsFound() {
+        assertFound("the supply should be", new Retire(List.of(new CoinId(1))), new TotalSupply());
+    }
+
+    @Test
+    void aPaymentOfAnotherAmountIsFound() {
+        assertFound("the payment should be", new Money.Pay(BOB, 4), new Money.Pay(BOB, 3));
+    }
+
+    @Test
+    void theRefusalOfAFundedPaymentIsFound() {
+        assertFound("the reasons for a refusal should be []", new Money.Pay(BOB, 16), new Money.Pay(BOB, 15));
+    }
+
+    private static Transfer spend(int serial, ClientId receiver) {
+        return new Transfer(List.of(new Spend(new CoinId(serial), 0, receiver)));
+    }
+
+    private void assertFound(String start, Request<?> forLedger, Request<?> forModel) {
+        var found = assertThrows(InvariantViolationException.class, () -> order(forLedger, forModel));
+        assertTrue(String.valueOf(found.getMessage()).startsWith(start), found::getMessage);
+    }
+
+    private void order(Request<?> request) {
+        order(request, request);
+    }
+
+    private void order(Request<?> forLedger, Request<?> forModel) {
+        int eventsBefore = harness.events().size();
+        Reply reply = harness.execute(ALICE, forLedger);
+        BatchExecutor.OperationListener listener = model.following(ledger);
+        harness.events().stream()
+                .skip(eventsBefore)
+                .forEach(event -> listener.published(event.topic(), event.payload()));
+        listener.executed(new OperationId(ALICE.id(), 1), RequestedOperation.of(forModel), reply);
+    }
+}

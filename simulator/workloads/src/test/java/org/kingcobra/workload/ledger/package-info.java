@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.workload.ledger;
+
+import org.jspecify.annotations.NullMarked;
