@@ -116,7 +116,7 @@ final class Cast {
         });
     }
 
-    /** The answer in a receipt, as a stranger verifies it with only the group's genesis. */
+    /** The answer in a receipt, as a third party verifies it with only the group's genesis. */
     static <R> Optional<R> proven(Request<R> request, ByteString receipt) {
         return ProofFile.verify(receipt, ConfigurationChain.of(ServiceHarness.genesis()))
                 .toOptional()

@@ -115,15 +115,15 @@ public class StoredGroupIT {
 
     /** Alice pays 1,500 times in a group with 1 MiB of storage. A backup has only the mint. */
     private void overflowTheQuota(Path history) throws InterruptedException {
-        GroupConfig.Rules usual = GroupConfig.Rules.defaults();
+        GroupConfig.Rules rules = GroupConfig.Rules.defaults();
         GroupConfig.Rules small = new GroupConfig.Rules(
-                usual.window(),
-                usual.checkpointInterval(),
-                usual.clientsMax(),
-                usual.rememberedBytesMax(),
-                usual.pageBytes(),
-                usual.batchEnvelopesMax(),
-                usual.envelopeBytesMax(),
+                rules.window(),
+                rules.checkpointInterval(),
+                rules.clientsMax(),
+                rules.rememberedBytesMax(),
+                rules.pageBytes(),
+                rules.batchEnvelopesMax(),
+                rules.envelopeBytesMax(),
                 1);
         try (LoopbackGroup group = new LoopbackGroup(GroupConfig.create(folder, FreeAddresses.of(1), small))) {
             group.start(id -> ReplicaOptions.DEFAULT.withHistory(history), mounts().toArray(Mount[]::new))

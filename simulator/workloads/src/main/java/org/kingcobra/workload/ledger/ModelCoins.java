@@ -43,7 +43,7 @@ final class ModelCoins {
 
     private final LedgerSetup setup;
     private final ModelAccounts accounts;
-    /** What the current operation must make of the coins that it names. */
+    /** The expected states of the coins that the current operation names. */
     private final Map<CoinId, CoinState> promised = new TreeMap<>();
 
     private long lastSerial;
