@@ -305,7 +305,7 @@ groups:
         for: 2m
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
-          summary: "The channel {{ $labels.subject }} has no current value. Check its sensors and their bridge."
+          summary: "The channel {{ $labels.subject }} has no current value. Unless a handler of its service keeps failing, check its sensors and their bridge."
       - alert: KingCobraTypeWithoutSellers
         expr: job_subject:kingcobra_service_warnings:max{kind="type_without_sellers"}
         for: 5m
@@ -318,6 +318,29 @@ groups:
         labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
           summary: "The arbiter {{ $labels.subject }} is silent. Run kingcobra arbiter, or dismiss it."
+      # A service has the same name at all replicas, so half of them must report that very subject.
+      - record: job_subject:kingcobra_agreed_warnings:count
+        expr: >-
+          count by (job, kind, subject) (group by (job, instance, kind, subject) (kingcobra_service_warning_subjects))
+          >= on (job) group_left () count by (job) (group by (job, instance) (kingcobra_service_warnings)) / 2
+      - alert: KingCobraWorkKeepsFailing
+        expr: job_subject:kingcobra_agreed_warnings:count{kind="failing_handler"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A timer, listener or verdict handler of the service {{ $labels.subject }} keeps failing. Find the cause in a replica's log, and release a fix."
+      - alert: KingCobraWorkOverdue
+        expr: job_subject:kingcobra_agreed_warnings:count{kind="overdue_work"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The service {{ $labels.subject }} has overdue work. Run kingcobra status, and reduce its timers if the delay grows."
+      - alert: KingCobraCaseWaits
+        expr: job_subject:kingcobra_agreed_warnings:count{kind="waiting_case"}
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A case of the service {{ $labels.subject }} waits for arbiters. Start or enrol arbiters, or let the authority decide."
       - alert: KingCobraServicesNotWatched
         expr: kingcobra_services_readable == 0 and on (job, instance) kingcobra_health{state="ready"} == 1
         for: 5m

@@ -11,5 +11,13 @@ import org.kingcobra.market.RequestId;
  * @param request the disputed request of the market, whose warranty pays the seller's fees
  * @param commitment the claimant's commitment to its nonce, if it has sent one already
  * @param terms those of the order for a request of the market, and otherwise the current ones
+ * @param owner the name of the service that brings the case, whose queue holds its timers
  */
-record Claim(long number, Matter matter, Optional<RequestId> request, Optional<Digest> commitment, CaseTerms terms) {}
+record Claim(
+        long number,
+        Matter matter,
+        Optional<RequestId> request,
+        Optional<Digest> commitment,
+        CaseTerms terms,
+        String owner,
+        boolean allowsSplit) {}

@@ -38,9 +38,8 @@ public final class Court {
     public static final String NAME = "court";
 
     /** The {@link CourtLimits} that tests make smaller. */
-    record Capacity(int members, int arbiters, int disputes) {
-        static final Capacity DEFAULT =
-                new Capacity(CourtLimits.MEMBERS, CourtLimits.ARBITERS, CourtLimits.SERVICE_DISPUTES);
+    record Capacity(int members, int arbiters) {
+        static final Capacity DEFAULT = new Capacity(CourtLimits.MEMBERS, CourtLimits.ARBITERS);
     }
 
     private Court() {}

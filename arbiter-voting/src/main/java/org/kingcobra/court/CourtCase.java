@@ -19,12 +19,14 @@ import org.kingcobra.market.RequestId;
  * @param matter the parties, the question and the evidence
  * @param request the disputed request of the market; empty for another service's dispute
  * @param phase the step that the case waits for
- * @param deadline when the phase ends at the latest, in agreed time
- * @param responseTime the time for each step
- * @param endsBy when the case ends at the latest, even if outages of the group have delayed its steps
+ * @param deadline when the phase ends at the latest, unless an outage of the group moves that time. For a
+ *     {@linkplain Phase#WAITING waiting} case, it is when the court next checks the roll
+ * @param responseTime the running time for each step
+ * @param openedAt the agreed time of the claim
  * @param lot the inputs known so far that seed the random selection of the panel: one party's commitment, the other
  *     party's input, and the nonce that opens the commitment
  * @param panels the case's panels: none before the selection, and two during an appeal
+ * @param offers the valid offers of a split, at most one from each party
  */
 @API(status = API.Status.STABLE)
 public record CourtCase(
@@ -34,13 +36,11 @@ public record CourtCase(
         Phase phase,
         Instant deadline,
         Duration responseTime,
-        Instant endsBy,
+        Instant openedAt,
         List<Digest> lot,
-        List<Panel> panels) {
+        List<Panel> panels,
+        List<SplitOffer> offers) {
     private static final ByteString COMMITMENT_DOMAIN = ByteString.copyFromUtf8("kingcobra dispute nonce 1");
-
-    /** A case ends this long before the stated bound, so that its verdict comes before an escrow's deadline at that bound. */
-    private static final Duration MARGIN = Duration.ofHours(1);
 
     private static final int COMPLETE_LOT = 3;
 
@@ -56,9 +56,22 @@ public record CourtCase(
         SEAL,
         /** The arbiters reveal their votes. */
         REVEAL,
+        /**
+         * The panel has reached no majority in time. Every eligible arbiter has a seat, and may seal and reveal at any
+         * time. Only a majority of the seats, the parties or the authority can end this phase.
+         */
+        WAITING,
         /** The loser appeals or concedes. */
         APPEAL
     }
+
+    /**
+     * A party's {@link CourtCommands.OfferSplit}.
+     *
+     * @param from the party that has made the offer
+     * @param claimantPercent the claimant's share, from 1 to 99
+     */
+    public record SplitOffer(ClientId from, int claimantPercent) {}
 
     static CourtCase of(Claim claim, Duration responseTime, Instant now) {
         return new CourtCase(
@@ -68,8 +81,9 @@ public record CourtCase(
                 Phase.ANSWER,
                 now,
                 responseTime,
-                now.plus(CourtRules.maxCaseDuration(responseTime)).minus(MARGIN),
+                now,
                 claim.commitment().stream().toList(),
+                List.of(),
                 List.of());
     }
 
@@ -115,8 +129,35 @@ public record CourtCase(
             case SEAL -> arbiters(ballot -> ballot.seal().isEmpty());
             case REVEAL ->
                 arbiters(ballot -> ballot.seal().isPresent() && ballot.vote().isEmpty());
-            case APPEAL -> List.of(outcome().isForClaimant() ? matter.accused() : matter.claimant());
+            case WAITING -> {
+                boolean mayReveal = panel().hasSealedMajority();
+                yield arbiters(ballot -> (mayReveal ? ballot.vote() : ballot.seal()).isEmpty());
+            }
+            case APPEAL -> List.of(isWonByClaimant(panel()) ? matter.accused() : matter.claimant());
         };
+    }
+
+    /**
+     * Whether an arbiter has sealed its vote on the last panel. If the case awaits that arbiter, its step is to reveal.
+     *
+     * @param arbiter any key
+     * @return {@code false} if the key has no seat, or has sent no seal
+     */
+    public boolean hasSealed(ClientId arbiter) {
+        return !panels.isEmpty()
+                && panel().ballot(arbiter).flatMap(Panel.Ballot::seal).isPresent();
+    }
+
+    /**
+     * Counts the votes that the parties can see.
+     *
+     * @return the number of revealed votes on all panels
+     */
+    public int revealedVotes() {
+        return (int) panels.stream()
+                .flatMap(panel -> panel.ballots().stream())
+                .filter(ballot -> ballot.vote().isPresent())
+                .count();
     }
 
     /**
@@ -128,11 +169,24 @@ public record CourtCase(
         return (phase == Phase.NONCE || phase == Phase.ACCUSED_NONCE) && lot.size() == COMPLETE_LOT - 1;
     }
 
-    /** The result of the last panel. */
-    Verdict.Outcome outcome() {
-        return matter.reply().isPresent() && 2 * panel().count(Panel.Vote.ABSTAIN) > panel().seats()
-                ? Verdict.Outcome.UNJUDGED
-                : panel().outcome();
+    /** The result of the last panel, if it has a majority. */
+    Optional<Verdict.Outcome> outcome() {
+        return outcomeOf(panel());
+    }
+
+    private Optional<Verdict.Outcome> outcomeOf(Panel panel) {
+        return matter.reply().isPresent() && 2 * panel.count(Panel.Vote.ABSTAIN) > panel.seats()
+                ? Optional.of(Verdict.Outcome.UNJUDGED)
+                : panel.outcome();
+    }
+
+    boolean isWonByClaimant(Panel panel) {
+        return outcomeOf(panel).filter(Verdict.Outcome::isForClaimant).isPresent();
+    }
+
+    /** Whether any arbiter has been asked to judge. */
+    boolean hasSat() {
+        return !panels.isEmpty() && !panel().ballots().isEmpty();
     }
 
     /** Whether both parties have seeded the draw. Otherwise one of them could choose its panel, so the whole roll sits. */
@@ -148,7 +202,11 @@ public record CourtCase(
     }
 
     CourtCase in(Phase next, Instant nextDeadline) {
-        return new CourtCase(number, matter, request, next, nextDeadline, responseTime, endsBy, lot, panels);
+        return new CourtCase(number, matter, request, next, nextDeadline, responseTime, openedAt, lot, panels, offers);
+    }
+
+    CourtCase withOffers(List<SplitOffer> valid) {
+        return new CourtCase(number, matter, request, phase, deadline, responseTime, openedAt, lot, panels, valid);
     }
 
     CourtCase withNonce(Digest nonce) {
@@ -159,9 +217,10 @@ public record CourtCase(
                 phase,
                 deadline,
                 responseTime,
-                endsBy,
+                openedAt,
                 Stream.concat(lot.stream(), Stream.of(nonce)).toList(),
-                panels);
+                panels,
+                offers);
     }
 
     /**
@@ -175,8 +234,9 @@ public record CourtCase(
                 phase,
                 deadline,
                 responseTime,
-                endsBy,
+                openedAt,
                 lot,
-                Stream.concat(panels.stream().limit(round), Stream.of(panel)).toList());
+                Stream.concat(panels.stream().limit(round), Stream.of(panel)).toList(),
+                offers);
     }
 }

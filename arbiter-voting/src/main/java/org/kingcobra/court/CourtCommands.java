@@ -54,18 +54,18 @@ public final class CourtCommands {
         }
     }
 
-    /** Stops selling, judging and citing now. It answers with the time when the bond goes back, unless a sentence holds it. */
+    /** Stops selling, judging and citing now. It answers with the time when the bond goes back, unless a sentence or a warranty holds it. */
     public record Leave() implements Command<Instant> {}
 
     /**
      * The authority puts a key on the roll of arbiters. It vouches for the key, which then is a member even without a bond.
      *
-     * @param arbiter the arbiter's key
+     * @param arbiter the arbiter's key, which the group must already serve
      */
     public record Enrol(ClientId arbiter) implements Command<Done> {}
 
     /**
-     * The authority takes a key off the roll. Its seats on sitting panels stay.
+     * The authority takes a key off the roll. It can no longer seal or reveal a vote.
      *
      * @param arbiter the arbiter's key
      */
@@ -111,7 +111,7 @@ public final class CourtCommands {
     public record Lifted(ClientId key, long verdict, Instant at, String reason) {}
 
     /**
-     * The buyer ends the dispute window early. The seller is paid.
+     * The buyer ends the dispute window early. The seller is paid. Any client may send it once the window has passed.
      *
      * @param request the id of the purchase
      */
@@ -122,8 +122,8 @@ public final class CourtCommands {
      * after an expiry.
      *
      * @param request the id of the purchase
-     * @param commitment {@link CourtCase#commitment} of a secret nonce. It saves the seller a step, but the buyer loses
-     *     unless it reveals the nonce
+     * @param commitment {@link CourtCase#commitment} of a secret nonce. It saves the seller a step, and all arbiters vote
+     *     unless the buyer reveals the nonce
      */
     public record Dispute(RequestId request, Optional<Digest> commitment) implements Command<Long> {
         /**
@@ -147,11 +147,72 @@ public final class CourtCommands {
     }
 
     /**
-     * The party whose turn it is gives in: the accused concedes, the claimant withdraws, or the loser waives the appeal.
+     * A party gives in, in any phase: the accused concedes, the claimant withdraws, or the loser waives the appeal. The court
+     * refuses while a revealed majority waits to be counted. A buyer cannot withdraw a claim that it has won before a panel.
      *
      * @param caseNumber the {@link CourtCase#number} of an open case
      */
     public record Concede(long caseNumber) implements Command<Done> {}
+
+    /**
+     * A party offers to divide the disputed amount, in place of its earlier offer. The offer ends with the next revealed vote,
+     * the next phase or the case's deadline.
+     *
+     * <p>A split counts as a concession if the claimant gets more than half, or leads in the revealed votes of a panel. A
+     * seller then loses its warranty. Otherwise it counts as a withdrawal if the accused leads.
+     *
+     * @param caseNumber the {@link CourtCase#number} of an open case
+     * @param claimantPercent the claimant's share, from 1 to 99; 0 withdraws the party's offer
+     * @param revealedVotes {@link CourtCase#revealedVotes} as the party has seen it; the court refuses if it has changed
+     */
+    public record OfferSplit(long caseNumber, int claimantPercent, int revealedVotes) implements Command<Done> {
+        /**
+         * Checks the values.
+         *
+         * @param caseNumber the {@link CourtCase#number} of an open case
+         * @param claimantPercent the claimant's share, from 1 to 99; 0 withdraws the party's offer
+         * @param revealedVotes {@link CourtCase#revealedVotes} as the party has seen it; the court refuses if it has changed
+         */
+        public OfferSplit {
+            checkArgument(
+                    claimantPercent >= 0 && claimantPercent < Ending.WHOLE,
+                    "expected a share of 0 to 99 percent, got %s",
+                    claimantPercent);
+        }
+    }
+
+    /**
+     * A party accepts the other's {@link OfferSplit}, which ends the case.
+     *
+     * @param caseNumber the {@link CourtCase#number} of an open case
+     * @param claimantPercent the share in one of the case's {@link CourtCase#offers}
+     * @param revealedVotes {@link CourtCase#revealedVotes} as the party has seen it; the court refuses if it has changed
+     */
+    public record AcceptSplit(long caseNumber, int claimantPercent, int revealedVotes) implements Command<Done> {}
+
+    /**
+     * The authority decides a case, without appeal. A seller loses its warranty if the claimant gets more than half.
+     *
+     * @param caseNumber the {@link CourtCase#number} of an open case
+     * @param claimantPercent 100 for the claimant, 0 for the accused, or the claimant's share of a split
+     * @param reason 1 to 512 characters, which the verdict records
+     */
+    public record DecideCase(long caseNumber, int claimantPercent, String reason) implements Command<Done> {
+        /**
+         * Checks the values.
+         *
+         * @param caseNumber the {@link CourtCase#number} of an open case
+         * @param claimantPercent 100 for the claimant, 0 for the accused, or the claimant's share of a split
+         * @param reason 1 to 512 characters, which the verdict records
+         */
+        public DecideCase {
+            checkArgument(
+                    claimantPercent >= 0 && claimantPercent <= Ending.WHOLE,
+                    "expected a share of 0 to 100 percent, got %s",
+                    claimantPercent);
+            CourtLimits.checkText("a reason", reason);
+        }
+    }
 
     /**
      * The accused asks for a panel, which needs no coins. An accused that does not answer in time contests without a commitment.
@@ -295,6 +356,27 @@ public final class CourtCommands {
     public record ListCases(Optional<ClientId> awaiting, long afterNumber) implements Query<List<CourtCase>> {}
 
     /**
+     * Asks like {@link ListCases}, but only for the cases that wait for an arbiter to reveal its vote.
+     *
+     * @param arbiter the arbiter's key
+     * @param afterNumber 0, or the number of the last case of the previous page
+     */
+    public record ListDueReveals(ClientId arbiter, long afterNumber) implements Query<List<CourtCase>> {}
+
+    /** Asks for the cases in the phase {@link CourtCase.Phase#WAITING}, with one entry for each service that has any. */
+    public record ListWaitingCases() implements Query<List<WaitingCases>> {}
+
+    /**
+     * The cases of one service that wait for arbiters, because their panels have reached no majority in time.
+     *
+     * @param service the name of the service that has brought them, which is the market for a trade
+     * @param count how many cases wait
+     * @param oldestCase the number of the case that has waited longest
+     * @param since the agreed time at which that case began to wait
+     */
+    public record WaitingCases(String service, int count, long oldestCase, Instant since) {}
+
+    /**
      * Asks for a verdict that is still kept.
      *
      * @param number its {@link Verdict#number}
@@ -342,10 +424,12 @@ public final class CourtCommands {
      *
      * @param request the id of the purchase
      * @param price the amount that was in escrow
-     * @param isPaidToSeller false if the buyer has got it back
+     * @param isPaidToSeller false if the buyer has got all of it back
      * @param warrantyLost the amount that the seller has lost beside the price
+     * @param refunded the part of the price that the buyer has got back
      */
-    public record TradeSettled(RequestId request, long price, boolean isPaidToSeller, long warrantyLost) {}
+    public record TradeSettled(
+            RequestId request, long price, boolean isPaidToSeller, long warrantyLost, long refunded) {}
 
     /**
      * The event that a child in the reporting tree has a verdict against it. Its subject is {@link #subject} of the parent.

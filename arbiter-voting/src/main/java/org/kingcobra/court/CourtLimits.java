@@ -13,9 +13,6 @@ public final class CourtLimits {
     /** The most arbiters on the roll. */
     public static final int ARBITERS = 512;
 
-    /** The most disputes of services whose verdict is not delivered yet. The market's disputes do not count. */
-    public static final int SERVICE_DISPUTES = 32_768;
-
     /** The newest events that followers can read, within {@link #EVENT_BYTES}. */
     public static final int EVENTS = 100_000;
 
@@ -33,7 +30,7 @@ public final class CourtLimits {
      */
     public static final int CONVICTIONS_OF_NON_MEMBERS = 1_024;
 
-    /** How many verdicts of cases are kept at least. */
+    /** How many verdicts of cases are kept at least, within the quotas of their claimants. */
     public static final int DECISIONS = 4_096;
 
     /** How many records of lifted sentences are kept. */

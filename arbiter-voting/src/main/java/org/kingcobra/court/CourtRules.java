@@ -4,23 +4,21 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Comparators;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.market.MarketLimits;
 
 /**
  * The settings of a {@link Court}. They are part of the group's configuration, so they are identical on all replicas.
  * The bond, the fee and the response time are the first values of the group settings {@code bond}, {@code feePerSeat} and
  * {@code responseSeconds}. Members, orders and cases keep the values with which they began. The other rules never change.
  *
- * @param authority the key that enrols arbiters and lifts sentences, or {@link ClientId#AUTHORITY} for the group's
+ * @param authority the key that enrols arbiters, decides cases and lifts sentences, or {@link ClientId#AUTHORITY} for the group's
  *     authority. The court acts on sensor alarms only from sensor sets (channels) that this authority owns
  * @param arbiters the initial list (<i>roll</i>) of arbiters
  * @param bond the minimum deposit that a member must lock, in the ledger's unit of value
  * @param feePerSeat the fee that a litigant pays for each arbiter on a panel
- * @param responseTime how long a litigant or a panel of arbiters has for each step of a case; at most 30 days.
+ * @param responseTime the running time that a litigant or a panel of arbiters has for each step of a case; at most 30 days.
  *     A service may give its {@link Disputes} more time
  * @param assumptions the model that determines a panel's error probability and the size of an appeal panel
  */
@@ -38,7 +36,7 @@ public record CourtRules(
     /** How long a sentence lasts, unless an {@link Offence} says otherwise. */
     public static final Duration SUSPENSION = Duration.ofDays(30);
 
-    /** How long a bond stays locked at least after its member has asked to leave. */
+    /** The running time for which a bond stays locked after its member has asked to leave. Open warranties renew it. */
     public static final Duration NOTICE = Duration.ofDays(30);
 
     /** How long one buyer, or one order, counts only once against a seller, and how long an alarm names it. */
@@ -46,17 +44,7 @@ public record CourtRules(
 
     static final Duration RESPONSE_TIME_MIN = Duration.ofMillis(1);
 
-    /** The escrows of the longest case then last less than the year that the ledger allows by default. */
     private static final Duration RESPONSE_TIME_MAX = Duration.ofDays(30);
-
-    /** The answer, two nonces, the appeal, and the sealing and revealing of two panels. */
-    private static final int STEPS_MAX = 8;
-
-    /** How long outages of the group may delay a case. */
-    private static final Duration OUTAGES_MAX = Duration.ofDays(7);
-
-    /** The longest time frame of an order, and the longest dispute window. */
-    private static final Duration TRADE_MAX = Duration.of(2 * MarketLimits.TIME_FRAME_MICROS_MAX, ChronoUnit.MICROS);
 
     static final long AMOUNT_MAX = 1L << 40;
 
@@ -92,19 +80,9 @@ public record CourtRules(
         return time.compareTo(RESPONSE_TIME_MIN) >= 0 && time.compareTo(RESPONSE_TIME_MAX) <= 0;
     }
 
-    /** No case with this time for each step lasts as long as the result. */
-    static Duration maxCaseDuration(Duration responseTime) {
-        return responseTime.multipliedBy(STEPS_MAX).plus(OUTAGES_MAX);
-    }
-
     /** The time for each step of a dispute whose service asks for at least the given time. */
     Duration responseTimeFor(Duration least) {
         return Comparators.max(responseTime, least);
-    }
-
-    /** How long a leaving member's bond stays locked. It backs warranties, so it must outlast every trade and its case. */
-    Duration notice() {
-        return Comparators.max(NOTICE, TRADE_MAX.plus(maxCaseDuration(responseTime)));
     }
 
     /**

@@ -1,6 +1,5 @@
 package org.kingcobra.court;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -45,13 +44,13 @@ public final class CourtService implements StandingRegistry, MarketCourt {
     CourtService(Definition service, CourtRules rules, Court.Capacity capacity) {
         settings = new CourtSettings(service, service.setting("rules", rules));
         service.setting("limits", capacity);
-        // The CourtLimits and the buyers' quotas in the market bound the maps. A quota here could prevent a defence.
+        // CourtLimits, EvidenceQuota and the market's quotas bound the maps. A quota here could prevent a defence.
         service.capacity(Long.MAX_VALUE);
         service.temporaryRefusals(
                 CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL, CourtStatus.NOT_ENOUGH_ARBITERS);
         service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);
         treasury = new Treasury(service);
-        members = new Members(service, settings, treasury, capacity);
+        members = new Members(service, settings, treasury, capacity, this::staked);
         availabilities = new MemberAvailability(service, members);
         warranties = new Warranties(service, members);
         verdicts = new Verdicts(service, rules.authority(), members, treasury, warranties);
@@ -63,9 +62,9 @@ public final class CourtService implements StandingRegistry, MarketCourt {
         TradeSamples samples = new TradeSamples(service, members);
         DisputeWindows windows = new DisputeWindows(service, availabilities, scores, warranties, samples);
         TradeDisputes trades = new TradeDisputes(service, windows, samples, records, fees);
-        ServiceDisputes disputes = new ServiceDisputes(service, members, records, fees, capacity.disputes());
-        var unusedProcedure = new CaseProcedure(
-                service, rules.assumptions(), new CaseProcedure.Parts(members, verdicts, fees, trades, disputes));
+        ServiceDisputes disputes = new ServiceDisputes(service, members, records, fees);
+        var unusedProcedure =
+                new CaseProcedure(service, rules, new CaseProcedure.Parts(members, verdicts, fees, trades, disputes));
         var unusedDeclines = new RepeatedDeclineDetector(service, members, notes);
         var unusedCitations = new Citations(service, members);
         var unusedTree = new ReportingLines(service, members, availabilities);
@@ -79,6 +78,10 @@ public final class CourtService implements StandingRegistry, MarketCourt {
         service.on(DoubleSpendAttempted.class, this::onDoubleSpend);
         service.on(SensorAccused.class, this::onSensorAccused);
         declareQueries(service);
+    }
+
+    private long staked(ClientId key) {
+        return warranties.staked(key);
     }
 
     private void declareQueries(Definition service) {
@@ -163,11 +166,6 @@ public final class CourtService implements StandingRegistry, MarketCourt {
     @Override
     public long disputeFee() {
         return CourtRules.SEATS * settings.terms().feePerSeat();
-    }
-
-    @Override
-    public Duration maxCaseDuration() {
-        return CourtRules.maxCaseDuration(settings.terms().responseTime());
     }
 
     @Override

@@ -24,19 +24,16 @@ public enum CourtStatus {
     NOT_SUSPENDED,
     /** No alarm for poor goods or denial has named the key in the last 30 days. */
     NOT_NAMED,
-    /** The key is not on the roll. */
+    /** The key is not on the roll, or cannot be enrolled because the group does not serve it. */
     NOT_AN_ARBITER,
     /**
-     * The court has as many members, arbiters or disputes as {@link CourtLimits} allows, or this account holds as many
-     * as remain free.
+     * The court has as many members or arbiters as {@link CourtLimits} allows, or this account holds as many
+     * as remain free. For a service's dispute, the claimant's own open disputes have used up its quota of evidence.
      */
     COURT_FULL,
     /** The request has no dispute window, or that has ended. An expired request must also have been overtaken. */
     NOT_DISPUTABLE,
-    /**
-     * No arbiter can judge the dispute, because the roll holds only its parties and suspended keys, or is empty. For an
-     * appeal, too few arbiters remain for a larger panel.
-     */
+    /** Too few arbiters remain for the larger panel of an appeal. */
     NOT_ENOUGH_ARBITERS,
     /** The service already has an open dispute about this record. */
     ALREADY_DISPUTED,
@@ -50,6 +47,10 @@ public enum CourtStatus {
     NOT_YOUR_TURN,
     /** The case is in another phase, which the explanation names. */
     WRONG_PHASE,
+    /** The case has no price to divide, or its service has declared no {@link Disputes.SplitHandler}. */
+    SPLIT_NOT_SUPPORTED,
+    /** Further votes have been revealed, or the other party has no such offer. Look the case up again. */
+    OFFER_NOT_VALID,
     /** The nonce or vote is not the one that was sealed. */
     SEAL_MISMATCH,
     /** No verdict has this number, or it is no longer kept. */

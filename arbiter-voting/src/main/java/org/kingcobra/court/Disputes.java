@@ -11,6 +11,10 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
 
 /**
  * The disputes of one kind that your service brings before the {@link Court}. Use it for a question that code cannot
@@ -24,7 +28,13 @@ import org.kingcobra.bft.service.ServiceMap;
  * ServiceMap<Long, Shipment> shipments = service.map("shipments", Long.class, Shipment.class);
  * Disputes<Long> claims = Disputes.declare(service, "spoiled goods", Long.class, (id, verdict, call) -> {
  *     EscrowId price = shipments.remove(id).orElseThrow().price();
- *     call.call(verdict.isForClaimant() ? new Money.Refund(price) : new Money.Release(price));
+ *     try {
+ *         call.call(verdict.isForClaimant() ? new Money.Refund(price) : new Money.Release(price));
+ *     } catch (RefusedException e) {
+ *         if (!e.is(LedgerStatus.ESCROW_UNKNOWN)) { // The authority may have refunded the escrow.
+ *             throw e;
+ *         }
+ *     }
  * });
  * service.command(Complain.class, (claim, call) -> {
  *     Shipment shipment = shipments.require(claim.id(), Refusal.UNKNOWN_SHIPMENT);
@@ -33,8 +43,9 @@ import org.kingcobra.bft.service.ServiceMap;
  * });
  * }</pre>
  *
- * <p>The accused concedes or contests, a panel of arbiters votes, and the loser may appeal. Each step has a deadline, so
- * every dispute ends within {@link #maxDuration}. A verdict changes neither party's score or standing.
+ * <p>The accused concedes or contests, a panel of arbiters votes, and the loser may appeal. Missing votes never decide, so
+ * a case stays open until a majority, its parties or the authority end it. They can split the amount only if you declare
+ * a {@link SplitHandler}. A verdict changes neither party's score or standing.
  *
  * <p>The court does not know your records. Check that the client may dispute one before you call {@link #open}. See
  * docs/how-to/arbitrate.md.
@@ -58,7 +69,7 @@ public final class Disputes<K> {
     @FunctionalInterface
     public interface Handler<K> {
         /**
-         * Runs once for each dispute, with any outcome, when the agreed time next advances after the verdict. If it
+         * Runs once for each dispute that one party wins, when the agreed time next advances after the verdict. If it
          * refuses or throws, its changes are rolled back, the failure is logged, and it runs again later.
          *
          * @param key the key that was passed to {@link Disputes#open}
@@ -68,20 +79,74 @@ public final class Disputes<K> {
         void onVerdict(K key, Verdict verdict, Invocation call);
     }
 
+    /**
+     * Receives the disputes that end in a split, in place of the {@link Handler}.
+     *
+     * @param <K> the type of the service's keys
+     */
+    @FunctionalInterface
+    public interface SplitHandler<K> {
+        /**
+         * Runs once for each such dispute, and is retried like {@link Handler#onVerdict}.
+         *
+         * @param key the key that was passed to {@link Disputes#open}
+         * @param split the parties' shares, which {@link Split#pay} pays
+         * @param call its client is the claimant
+         */
+        void onSplit(K key, Split split, Invocation call);
+    }
+
+    /**
+     * A division of the disputed amount, which both parties have agreed on or the authority has ordered.
+     *
+     * @param claimant the key that has opened the case
+     * @param accused the key that gets the rest
+     * @param claimantPercent the claimant's share, from 1 to 99
+     */
+    public record Split(ClientId claimant, ClientId accused, int claimantPercent) {
+        /**
+         * Pays the claimant its share of an escrow, rounded down, pays the accused the rest, and closes the escrow.
+         * If the escrow is already closed, as after a refund by the authority, this pays nothing.
+         *
+         * @param call the handler's invocation
+         * @param escrow an escrow of your service
+         * @throws RefusedException with {@link LedgerStatus#ESCROW_UNKNOWN} if the escrow has never existed
+         */
+        public void pay(Invocation call, EscrowId escrow) {
+            call.call(new LedgerQueries.EscrowsOf(escrow.issuer(), escrow.number() - 1)).stream()
+                    .filter(held -> held.id().equals(escrow))
+                    .forEach(held -> releaseShares(call, held));
+            call.call(new Money.Refund(escrow));
+        }
+
+        private void releaseShares(Invocation call, LedgerQueries.EscrowState held) {
+            long share = Ending.share(held.value(), claimantPercent);
+            // The payer's own part stays for the refund.
+            if (!claimant.equals(held.payer())) {
+                call.call(new Money.ReleasePart(held.id(), claimant, share));
+            }
+            if (!accused.equals(held.payer())) {
+                call.call(new Money.ReleasePart(held.id(), accused, held.value() - share));
+            }
+        }
+    }
+
     /** The event that carries a verdict to its service. It is not public, so no service can forge or block it. */
     record Decided(Verdict verdict) {}
 
     private final String offence;
     private final Duration responseTime;
+    private final boolean allowsSplit;
     private final ServiceMap<Long, K> keysByCase;
     private final ServiceIndex<K, Long, K> casesByKey;
 
-    private Disputes(Definition service, String offence, Class<K> keys, Duration responseTime) {
+    private Disputes(Definition service, String offence, Class<K> keys, Duration responseTime, boolean allowsSplit) {
         CourtLimits.checkName("the name of an offence", offence);
         CourtRules.checkResponseTime(responseTime);
         String name = "disputes-" + NOT_IN_MAP_NAMES.replaceFrom(offence, '-');
         this.offence = offence;
         this.responseTime = service.setting("response time of " + name, responseTime);
+        this.allowsSplit = service.setting("splits of " + name, allowsSplit);
         keysByCase = service.map(name, Long.class, keys);
         casesByKey = keysByCase.index(name + "-by-key", keys, key -> key);
         service.requires(Offence.Ask.class);
@@ -118,13 +183,63 @@ public final class Disputes<K> {
      */
     public static <K> Disputes<K> declare(
             Definition service, String offence, Class<K> keys, Duration responseTime, Handler<K> handler) {
-        Disputes<K> disputes = new Disputes<>(service, offence, keys, responseTime);
+        return new Disputes<>(service, offence, keys, responseTime, /* allowsSplit= */ false).listen(service, handler);
+    }
+
+    /**
+     * Declares a kind of dispute that can also end in a split.
+     *
+     * @param <K> the type of the service's keys
+     * @param service the service, whose group must have a court
+     * @param offence tells arbiters what kind of claim they judge, in at most 64 characters
+     * @param keys any class that can be the key of a {@link ServiceMap}
+     * @param handler receives the disputes that one party wins
+     * @param splits receives the others
+     * @return the disputes, for use in the service's handlers
+     */
+    public static <K> Disputes<K> declare(
+            Definition service, String offence, Class<K> keys, Handler<K> handler, SplitHandler<K> splits) {
+        return declare(service, offence, keys, CourtRules.RESPONSE_TIME_MIN, handler, splits);
+    }
+
+    /**
+     * Declares a kind of dispute that can also end in a split, and whose steps need more time than the court's.
+     *
+     * @param <K> the type of the service's keys
+     * @param service the service, whose group must have a court
+     * @param offence tells arbiters what kind of claim they judge, in at most 64 characters
+     * @param keys any class that can be the key of a {@link ServiceMap}
+     * @param responseTime the least time for each step, up to 30 days
+     * @param handler receives the disputes that one party wins
+     * @param splits receives the others
+     * @return the disputes, for use in the service's handlers
+     */
+    @SuppressWarnings("ParameterNumber") // It combines the two shorter forms.
+    public static <K> Disputes<K> declare(
+            Definition service,
+            String offence,
+            Class<K> keys,
+            Duration responseTime,
+            Handler<K> handler,
+            SplitHandler<K> splits) {
+        Disputes<K> disputes = new Disputes<>(service, offence, keys, responseTime, /* allowsSplit= */ true);
+        return disputes.listen(service, (key, verdict, call) -> {
+            if (verdict.ground() instanceof Verdict.Decision decision && decision.outcome() == Verdict.Outcome.SPLIT) {
+                Matter matter = decision.matter();
+                splits.onSplit(key, new Split(matter.claimant(), matter.accused(), decision.claimantPercent()), call);
+            } else {
+                handler.onVerdict(key, verdict, call);
+            }
+        });
+    }
+
+    private Disputes<K> listen(Definition service, Handler<K> handler) {
         service.on(
                 Decided.class,
-                (decided, call) -> disputes.keysByCase
+                (decided, call) -> keysByCase
                         .remove(decided.verdict.number())
                         .ifPresent(key -> handler.onVerdict(key, decided.verdict, call)));
-        return disputes;
+        return this;
     }
 
     /**
@@ -137,7 +252,7 @@ public final class Disputes<K> {
      * @param question 1 to 512 characters. An arbiter upholds the claim if the answer is yes
      * @param evidence at most 16 KiB, which every client can read
      * @return the number of the case, which the parties need for their steps
-     * @throws RefusedException with {@link CourtStatus#ALREADY_DISPUTED}, {@link CourtStatus#NOT_ENOUGH_ARBITERS},
+     * @throws RefusedException with {@link CourtStatus#ALREADY_DISPUTED},
      *     {@link CourtStatus#ACCUSES_ITSELF}, {@link CourtStatus#CLAIM_MALFORMED} or {@link CourtStatus#COURT_FULL}, or
      *     with the ledger's refusal of the fee. Before the first clock reading, as in a new {@code ServiceHarness}, the
      *     refusal is {@link CourtStatus#AGREED_TIME_UNKNOWN}
@@ -146,7 +261,7 @@ public final class Disputes<K> {
         caseOf(key).ifPresent(number -> {
             throw new RefusedException(CourtStatus.ALREADY_DISPUTED, CourtReason.CASE_OPEN.with(number));
         });
-        long number = call.call(new Offence.Ask(offence, accused, question, evidence, responseTime));
+        long number = call.call(new Offence.Ask(offence, accused, question, evidence, responseTime, allowsSplit));
         keysByCase.put(number, key);
         return number;
     }
@@ -173,18 +288,5 @@ public final class Disputes<K> {
      */
     public Optional<Long> caseOf(K key) {
         return casesByKey.withKey(key).keys().findFirst();
-    }
-
-    /**
-     * Returns the longest time from {@link #open} until the handler runs. Add it to the timeout of an escrow that the
-     * verdict settles. The bound also holds across an outage of the group. It holds for a case that is opened before the
-     * authority raises the court's {@code responseSeconds} above this service's own response time.
-     *
-     * @param call the current invocation
-     * @return eight response times, and a week for outages
-     */
-    public Duration maxDuration(Invocation call) {
-        return CourtRules.maxCaseDuration(
-                call.call(new CourtCommands.LookUpRules()).responseTimeFor(responseTime));
     }
 }

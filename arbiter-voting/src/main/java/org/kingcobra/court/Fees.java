@@ -9,8 +9,8 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.market.MarketService;
 
 /**
- * Manages the arbitration fees of open cases. The winner's fees are refunded, and the loser's fees pay the arbiters who
- * voted for the verdict.
+ * Manages the arbitration fees of open cases. The loser's fees pay the arbiters who voted for the verdict. The winner's
+ * fees are refunded, except for the part of the first fee that a losing accused has not covered.
  */
 final class Fees {
     private record Payer(long caseNumber, ClientId party) {}
@@ -70,20 +70,20 @@ final class Fees {
     }
 
     /**
-     * Pays the arbiters from the loser's fees, and refunds the rest.
+     * Pays the arbiters from the loser's fees, and refunds the rest. Once a panel has sat, every outcome costs at
+     * least the first fee. After a split, each party then bears the fees that it has paid.
      *
      * @param warranty the warranty that the accused has lost, which is in the treasury
      */
     void settle(CourtCase open, Verdict.Outcome outcome, long warranty, Invocation call) {
         Matter matter = open.matter();
-        long shortfall = outcome == Verdict.Outcome.UPHELD ? takeShortfall(open, warranty) : 0;
-        if (outcome != Verdict.Outcome.UNDECIDED) {
-            payVoters(
-                    open,
-                    outcome,
-                    outcome.isForClaimant() ? matter.accused() : matter.claimant(),
-                    warranty + shortfall,
-                    call);
+        if (outcome.isForClaimant()) {
+            long shortfall = open.hasSat() ? takeShortfall(open, warranty) : 0;
+            payVoters(open, outcome, matter.accused(), warranty + shortfall, call);
+        } else if (outcome != Verdict.Outcome.SPLIT) {
+            payVoters(open, outcome, matter.claimant(), warranty, call);
+        } else if (open.hasSat()) {
+            treasury.burn(take(open, matter.claimant()).paid + take(open, matter.accused()).paid, call);
         }
         refund(open, matter.claimant(), call);
         refund(open, matter.accused(), call);

@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.kingcobra.advice.Qos;
@@ -30,9 +31,9 @@ final class MemberAvailability {
     }
 
     void replied(RequestTerms terms, Invocation call) {
-        long latencyMillis = TimeUnit.MICROSECONDS.toMillis(call.nowMicros() - terms.publishedAtMicros());
-        long frameMillis =
-                Math.max(1, TimeUnit.MICROSECONDS.toMillis(terms.deadlineMicros() - terms.publishedAtMicros()));
+        long latencyMillis =
+                call.runningTime().minus(terms.startMicros(), ChronoUnit.MICROS).toMillis();
+        long frameMillis = Math.max(1, TimeUnit.MICROSECONDS.toMillis(terms.timeFrameMicros()));
         update(
                 terms.provider(),
                 old -> new Activity(

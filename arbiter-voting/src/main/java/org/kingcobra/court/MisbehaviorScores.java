@@ -55,9 +55,9 @@ final class MisbehaviorScores {
 
         static Observation of(Verdict.Outcome outcome) {
             return switch (outcome) {
-                case CONCEDED, UPHELD -> BAD;
-                case REJECTED, ABANDONED -> GOOD;
-                case UNDECIDED, UNJUDGED -> NONE;
+                case CONCEDED, UPHELD, AWARDED -> BAD;
+                case REJECTED, ABANDONED, DISMISSED -> GOOD;
+                case SPLIT, UNJUDGED -> NONE;
             };
         }
     }

@@ -104,7 +104,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
      * @return the number of the case and of its verdict
      */
     public long ask(Invocation call, ClientId key, String question, ByteString evidence) {
-        return call.call(new Ask(name, key, question, evidence, Duration.ZERO));
+        return call.call(new Ask(name, key, question, evidence, Duration.ZERO, /* allowsSplit= */ false));
     }
 
     /** The loss that a proven offence has caused its victim, in the ledger's unit of value. */
@@ -128,6 +128,12 @@ public record Offence(String name, Cusum test, Duration suspension) {
         }
     }
 
-    record Ask(String offence, ClientId accused, String question, ByteString evidence, Duration responseTime)
+    record Ask(
+            String offence,
+            ClientId accused,
+            String question,
+            ByteString evidence,
+            Duration responseTime,
+            boolean allowsSplit)
             implements Command<Long> {}
 }

@@ -12,13 +12,14 @@ import org.kingcobra.bft.model.Digest;
 /**
  * The arbiters who were selected to decide a case, and their votes so far.
  *
- * @param rollSize the number of arbiters who were eligible for selection
+ * @param rollSize the number of arbiters who were eligible for selection, or the number of seats if that is larger
+ * @param seats the size of the panel. A seat without a ballot is vacant, and counts against a majority
  * @param errorMillionths the probability of a wrong majority under the court's {@link PanelAssumptions}, in millionths,
  *     rounded up
  * @param ballots the arbiters' ballots, in the order of their selection
  */
 @API(status = API.Status.STABLE)
-public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
+public record Panel(int rollSize, int seats, int errorMillionths, List<Ballot> ballots) {
     private static final ByteString SEAL_DOMAIN = ByteString.copyFromUtf8("kingcobra sealed vote 1");
     private static final ByteString LOT_DOMAIN = ByteString.copyFromUtf8("kingcobra panel lot 1");
 
@@ -33,7 +34,7 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
     }
 
     /**
-     * One seat. A vote is first sealed, and is revealed only when no further seal is taken.
+     * One seat. A vote is first sealed, and is revealed only when most seats have sealed theirs.
      *
      * @param arbiter the arbiter's key
      * @param seal the commitment to the vote; empty until the arbiter has sent it
@@ -85,15 +86,6 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
     }
 
     /**
-     * The number of arbiters on this panel.
-     *
-     * @return the number of ballots
-     */
-    public int seats() {
-        return ballots.size();
-    }
-
-    /**
      * The ballot of an arbiter, or empty if it has no seat on this panel.
      *
      * @param arbiter any key
@@ -118,18 +110,24 @@ public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
     /**
      * The result of the revealed votes. Either side needs a majority of the seats.
      *
-     * @return upheld, rejected or undecided
+     * @return upheld or rejected; empty without a majority
      */
-    public Verdict.Outcome outcome() {
+    public Optional<Verdict.Outcome> outcome() {
         if (2 * count(Vote.UPHOLD) > seats()) {
-            return Verdict.Outcome.UPHELD;
+            return Optional.of(Verdict.Outcome.UPHELD);
         }
-        return 2 * count(Vote.REJECT) > seats() ? Verdict.Outcome.REJECTED : Verdict.Outcome.UNDECIDED;
+        return 2 * count(Vote.REJECT) > seats() ? Optional.of(Verdict.Outcome.REJECTED) : Optional.empty();
+    }
+
+    /** Until this holds, a revealed vote could decide nothing, and could only be copied. */
+    boolean hasSealedMajority() {
+        return 2 * ballots.stream().filter(ballot -> ballot.seal.isPresent()).count() > seats();
     }
 
     Panel with(Ballot changed) {
         return new Panel(
                 rollSize,
+                seats,
                 errorMillionths,
                 ballots.stream()
                         .map(ballot -> ballot.arbiter.equals(changed.arbiter) ? changed : ballot)

@@ -16,28 +16,27 @@ import org.kingcobra.court.CourtSettings.CaseTerms;
  * handler fails.
  */
 final class ServiceDisputes {
-    private record Delivery(long caseNumber) {}
+    /** An account can have this many open disputes of any size, even if other accounts have used up the quota. */
+    private static final int GUARANTEED_CASES = 8;
+
+    private record Delivery(long caseNumber, String owner) {}
 
     private final Definition service;
     private final Members members;
     private final TrackRecords records;
     private final Fees fees;
-    private final int disputesMax;
 
-    /** The claimant's account of each dispute, until its verdict is delivered. */
-    private final ServiceMap<Long, ClientId> accounts;
+    /** Counts each dispute until its verdict is delivered. */
+    private final EvidenceQuota quota;
 
-    private final ServiceMap<ClientId, Integer> countsByAccount;
     private final ServiceMap<Long, Verdict> undelivered;
 
-    ServiceDisputes(Definition service, Members members, TrackRecords records, Fees fees, int disputesMax) {
+    ServiceDisputes(Definition service, Members members, TrackRecords records, Fees fees) {
         this.service = service;
         this.members = members;
         this.records = records;
         this.fees = fees;
-        this.disputesMax = disputesMax;
-        accounts = service.map("service-disputes", Long.class, ClientId.class);
-        countsByAccount = service.map("service-disputes-by-account", ClientId.class, Integer.class);
+        quota = new EvidenceQuota(service, "open-evidence", members.storage());
         undelivered = service.map("undelivered-verdicts", Long.class, Verdict.class);
         service.timer(Delivery.class, this::deliver);
     }
@@ -51,14 +50,7 @@ final class ServiceDisputes {
                         && ask.evidence().size() <= CourtLimits.EVIDENCE_BYTES,
                 CourtStatus.CLAIM_MALFORMED,
                 CourtReason.CLAIM_SIZE.with(CourtLimits.TEXT_CHARACTERS, CourtLimits.EVIDENCE_BYTES));
-        ClientId account = members.account(call.client());
-        call.require(
-                countsByAccount.getOrDefault(account, 0) < disputesMax - accounts.size(),
-                CourtStatus.COURT_FULL,
-                CourtReason.DISPUTES_FULL.with());
         long number = call.nextId();
-        accounts.put(number, account);
-        countsByAccount.update(account, 0, count -> count + 1);
         Matter matter = new Matter(
                 ask.offence(),
                 call.client(),
@@ -67,26 +59,32 @@ final class ServiceDisputes {
                 Optional.empty(),
                 ask.evidence(),
                 Optional.empty());
+        ClientId account = quota.add(number, matter);
+        boolean isGuaranteed =
+                quota.casesOf(account).limit(GUARANTEED_CASES + 1).count() <= GUARANTEED_CASES;
+        call.require(
+                isGuaranteed || !quota.isExceeded(account), CourtStatus.COURT_FULL, CourtReason.DISPUTES_FULL.with());
         CourtRules rules = members.rules();
         CaseTerms terms = new CaseTerms(rules.feePerSeat(), rules.responseTimeFor(ask.responseTime()));
-        return new Claim(number, matter, Optional.empty(), Optional.empty(), terms);
+        String owner = call.callerName().orElseThrow();
+        return new Claim(number, matter, Optional.empty(), Optional.empty(), terms, owner, ask.allowsSplit());
     }
 
-    void settle(CourtCase open, Verdict verdict, Invocation call) {
-        Verdict.Outcome outcome = verdict.outcome().orElseThrow();
-        fees.settle(open, outcome, /* warranty= */ 0, call);
-        records.panelsEnded(open.panels(), outcome, call);
+    void settle(CourtCase open, Verdict verdict, Verdict.Outcome countsAs, String owner, Invocation call) {
+        fees.settle(open, countsAs, /* warranty= */ 0, call);
+        records.panelsEnded(open, countsAs, call);
         undelivered.put(open.number(), verdict);
-        service.invocation(call.ordered().as(open.matter().claimant()), call.context())
-                .after(Duration.ZERO, new Delivery(open.number()));
+        asClaimant(open, call).inQueueOf(owner).after(Duration.ZERO, new Delivery(open.number(), owner));
+    }
+
+    /** The timers and events of the result belong to the claimant. */
+    Invocation asClaimant(CourtCase open, Invocation call) {
+        return service.invocation(call.ordered().as(open.matter().claimant()), call.context());
     }
 
     private void deliver(Delivery delivery, Invocation call) {
-        ClientId account = accounts.remove(delivery.caseNumber).orElseThrow();
-        if (countsByAccount.update(account, 0, count -> count - 1) == 0) {
-            countsByAccount.remove(account);
-        }
-        call.broadcast(
-                new Disputes.Decided(undelivered.remove(delivery.caseNumber).orElseThrow()));
+        quota.remove(delivery.caseNumber);
+        Verdict verdict = undelivered.remove(delivery.caseNumber).orElseThrow();
+        call.deliver(delivery.owner, new Disputes.Decided(verdict));
     }
 }

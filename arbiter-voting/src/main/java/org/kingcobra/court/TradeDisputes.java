@@ -7,6 +7,7 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.DisputeWindows.Trade;
 import org.kingcobra.court.Verdict.Outcome;
+import org.kingcobra.market.MarketService;
 
 /** Turns a buyer's dispute into a {@link Claim}, and applies its verdict to the trade. */
 final class TradeDisputes {
@@ -33,15 +34,18 @@ final class TradeDisputes {
                 window.matter(),
                 Optional.of(dispute.request()),
                 dispute.commitment(),
-                window.trade().terms());
+                window.trade().terms(),
+                MarketService.NAME,
+                /* allowsSplit= */ window.matter().reply().isPresent());
     }
 
-    void settle(CourtCase open, Outcome outcome, Invocation call) {
+    void settle(CourtCase open, Ending ending, Invocation call) {
+        Outcome outcome = ending.countsAs();
         Matter matter = open.matter();
         Trade trade = trades.remove(open.number()).orElseThrow();
-        fees.settle(open, outcome, windows.settle(trade, matter, Optional.of(outcome), call), call);
+        fees.settle(open, outcome, windows.settle(trade, matter, Optional.of(ending), call), call);
         if (samples.addCase(matter, trade.price(), outcome.isForClaimant(), call)) {
-            records.panelsEnded(open.panels(), outcome, call);
+            records.panelsEnded(open, outcome, call);
         }
         if (trade.price() > 0) {
             records.claimEnded(matter.claimant(), outcome, call);

@@ -99,8 +99,10 @@ public record Verdict(
      * @param request the disputed request of the market; empty for another service's dispute
      * @param outcome how the case has ended
      * @param lot the seed of the draws, as in {@link CourtCase#lot}
-     * @param panels the last one has decided; none if the case ended before a draw
+     * @param panels with their votes so far; none if the case ended before a draw
      * @param assumptions the assumed shares of corrupt arbiters and of honest mistakes
+     * @param claimantPercent the claimant's share: 100 if it has won, 0 if it has lost, and 1 to 99 for a split
+     * @param reason the authority's explanation, if it has decided the case
      */
     public record Decision(
             Matter matter,
@@ -108,12 +110,14 @@ public record Verdict(
             Outcome outcome,
             List<Digest> lot,
             List<Panel> panels,
-            PanelAssumptions assumptions)
+            PanelAssumptions assumptions,
+            int claimantPercent,
+            Optional<String> reason)
             implements Ground {}
 
     /** How a case has ended. */
     public enum Outcome {
-        /** The accused has conceded before a panel sat. */
+        /** The accused has conceded. */
         CONCEDED,
         /** Most seats have abstained from the goods. Their seller has offered a type that cannot be judged, and loses. Nothing is observed. */
         UNJUDGED,
@@ -121,18 +125,22 @@ public record Verdict(
         UPHELD,
         /** A majority of the seats has rejected the claim. */
         REJECTED,
-        /** The claimant has withdrawn, or has not revealed the nonce that it committed to. */
+        /** The claimant has withdrawn. */
         ABANDONED,
-        /** Neither side has a majority of the seats. The claim fails, the fees go back, and nothing is observed. */
-        UNDECIDED;
+        /** The authority has decided for the claimant. */
+        AWARDED,
+        /** The authority has decided for the accused. */
+        DISMISSED,
+        /** The parties or the authority have divided the disputed amount by {@link Decision#claimantPercent}. */
+        SPLIT;
 
         /**
          * Whether the claimant has won.
          *
-         * @return {@code true} if the claim is conceded, is upheld, or stands unjudged
+         * @return {@code true} if the claim is conceded, upheld or awarded, or stands unjudged
          */
         public boolean isForClaimant() {
-            return this == CONCEDED || this == UNJUDGED || this == UPHELD;
+            return this == CONCEDED || this == UNJUDGED || this == UPHELD || this == AWARDED;
         }
 
         /** The vote that has decided the case, if one has. */
@@ -140,7 +148,7 @@ public record Verdict(
             return switch (this) {
                 case UPHELD -> Optional.of(Panel.Vote.UPHOLD);
                 case REJECTED -> Optional.of(Panel.Vote.REJECT);
-                case CONCEDED, UNJUDGED, ABANDONED, UNDECIDED -> Optional.empty();
+                case CONCEDED, UNJUDGED, ABANDONED, AWARDED, DISMISSED, SPLIT -> Optional.empty();
             };
         }
     }
@@ -184,9 +192,10 @@ public record Verdict(
     }
 
     /**
-     * Whether this verdict ends a case that the claimant has won. It is false for an undecided case, a proof or an alarm.
+     * Whether this verdict ends a case that the claimant has won. It is false for a proof, an alarm or a split.
+     * A {@link Disputes.Handler} never receives any of those.
      *
-     * @return {@code true} if the claim is conceded, is upheld, or stands unjudged
+     * @return {@code true} if the claim is conceded, upheld or awarded, or stands unjudged
      */
     public boolean isForClaimant() {
         return outcome().filter(Outcome::isForClaimant).isPresent();
@@ -218,15 +227,18 @@ public record Verdict(
                 + switch (decision.outcome) {
                     case CONCEDED -> "is conceded.";
                     case UNJUDGED -> "stands, because most arbiters cannot judge what the seller has offered.";
-                    case ABANDONED -> "fails, because the claimant has withdrawn it or has not revealed its nonce.";
+                    case ABANDONED -> "fails, because the claimant has withdrawn it.";
                     case UPHELD -> "is upheld" + votes(decision) + error(decision);
                     case REJECTED -> "is rejected" + votes(decision) + error(decision);
-                    case UNDECIDED ->
-                        "is undecided"
-                                + (decision.panels.isEmpty()
-                                        ? ": its time ran out before a panel sat."
-                                        : votes(decision));
+                    case AWARDED -> "is awarded" + decidedBy(decision);
+                    case DISMISSED -> "is dismissed" + decidedBy(decision);
+                    case SPLIT ->
+                        "is split, with " + decision.claimantPercent + " % for the claimant," + decidedBy(decision);
                 };
+    }
+
+    private static String decidedBy(Decision decision) {
+        return decision.reason.map(reason -> " by the authority: " + reason).orElse(" by agreement.");
     }
 
     private static String votes(Decision decision) {

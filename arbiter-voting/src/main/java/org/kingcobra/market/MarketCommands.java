@@ -167,7 +167,10 @@ public final class MarketCommands {
         }
     }
 
-    /** Ends a request that its provider will not serve. The buyer gets the reason and the price. */
+    /**
+     * Ends a request that its provider will not serve. The buyer gets the reason and the price. The buyer may send it for
+     * a request that is still open after its deadline, which then expires without going to another seller.
+     */
     public record DeclineRequest(RequestId request, String reason) implements Command<ServiceRequest> {
         /**
          * Checks the values.
@@ -282,7 +285,7 @@ public final class MarketCommands {
         }
     }
 
-    /** A leased item. Unless it is acknowledged before that agreed time, others can claim it again. */
+    /** A leased item. Others can claim it again unless it is acknowledged before that agreed time, plus any outages. */
     public record ClaimedItem(QueueItem item, long leaseUntilMicros) {}
 
     /** Removes an item that the client has claimed. It is refused once the lease has ended. */

@@ -10,6 +10,7 @@ import org.kingcobra.bft.model.Reason;
  */
 enum MarketReason implements Reason {
     DISPUTE_FEE_HELD("in addition to the price, an order locks {0} for the fee of a dispute"),
+    PRICE_REFUNDED("the authority has returned the price to the buyer: decline the order"),
     COINS_VALUE("the coins are worth {0}"),
     COURT_NOT_MOUNTED("mount the court, or define the type without a dispute window"),
     TYPE_NUMBER_RESERVED(

@@ -1,7 +1,6 @@
 package org.kingcobra.market;
 
 import com.google.protobuf.ByteString;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
@@ -14,8 +13,6 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.JointTransaction;
-import org.kingcobra.mac.LedgerStatus;
-import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.RequestType;
 import org.kingcobra.market.MarketEvents.Removal;
 
@@ -90,32 +87,20 @@ public final class MarketService {
     /**
      * Ends the escrow of a reply whose type has a dispute window. The court calls this.
      *
-     * @return whether the seller was paid. If the escrow has expired, the buyer keeps the price
+     * @return whether the seller was paid. If the authority has refunded the escrow, the buyer keeps the price
      */
     public static boolean settle(RequestId id, boolean toSeller, Invocation call) {
         return call.call(new Payments.SettleTrade(id, toSeller));
     }
 
+    /** Ends an escrow like {@link #settle}, but pays the seller only this amount, and refunds the rest. */
+    public static boolean split(RequestId id, ClientId seller, long amount, Invocation call) {
+        return call.call(new Payments.SplitTrade(id, seller, amount));
+    }
+
     /** Pays the court the fee that a reply holds in escrow. */
     public static void payFee(RequestId id, Invocation call) {
         call.call(new Payments.PayFee(id));
-    }
-
-    /**
-     * Releases an escrow of the calling service for a trade. After an outage, its deadline may have passed.
-     *
-     * @return the amount that the payee has got. It is 0 after the deadline, and the payer then has its money back
-     */
-    public static long releaseUnlessExpired(EscrowId escrow, Invocation call) {
-        try {
-            return call.call(new Money.Release(escrow));
-        } catch (RefusedException refusal) {
-            if (!refusal.is(LedgerStatus.DEADLINE_PASSED) && !refusal.is(LedgerStatus.ESCROW_UNKNOWN)) {
-                throw refusal;
-            }
-            call.call(new Money.Refund(escrow));
-            return 0;
-        }
     }
 
     /** The escrow that holds the price of an unsettled request. A free request has none. */
@@ -175,9 +160,6 @@ public final class MarketService {
 
         /** The amount that a buyer pays for a dispute. */
         long disputeFee();
-
-        /** No case lasts this long. */
-        Duration maxCaseDuration();
 
         /** Whether a seller can lock one more warranty for this buyer now. */
         boolean covers(ClientId seller, ClientId buyer, TypeId type, long warranty, Invocation call);

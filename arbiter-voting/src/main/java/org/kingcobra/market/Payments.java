@@ -1,7 +1,5 @@
 package org.kingcobra.market;
 
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,6 +12,7 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketService.MarketCourt;
@@ -22,10 +21,12 @@ import org.kingcobra.market.ServiceRequest.RequestTerms;
 /**
  * Locks the price of an order in escrow. If the request type allows disputes, the dispute fee is locked too, so that
  * the buyer can always afford to dispute the delivery.
+ *
+ * <p>The authority may refund these escrows at any time. The buyer then has the money, and nobody else pays instead.
  */
 final class Payments {
-    /** An amount of 0 has no escrow, which saves its storage and its timer. */
-    private record HeldMoney(Optional<EscrowId> price, Optional<EscrowId> fee) {}
+    /** An amount of 0 has no escrow, which saves its storage. */
+    private record HeldMoney(Optional<EscrowId> price, Optional<EscrowId> fee, long feeAmount) {}
 
     /** The court's command to pay it the fee. The ledger lets only the market close its escrows. */
     record PayFee(RequestId request) implements Command<Done> {}
@@ -33,17 +34,18 @@ final class Payments {
     /** The court's command to end a trade. It answers whether the seller was paid. */
     record SettleTrade(RequestId request, boolean toSeller) implements Command<Boolean> {}
 
+    /** Like {@link SettleTrade}, with only a part of the price for the seller. */
+    record SplitTrade(RequestId request, ClientId seller, long amount) implements Command<Boolean> {}
+
     private final ServiceMap<RequestId, HeldMoney> escrows;
 
     Payments(Definition service) {
         escrows = service.map("escrows", RequestId.class, HeldMoney.class);
         Definition forCourt = service.guardedBy(call -> call.require(
                 call.caller().equals(OptionalInt.of(MarketCourt.COURT_TAG)), MarketStatus.ONLY_FOR_THE_COURT));
-        forCourt.action(
-                PayFee.class,
-                (fee, call) ->
-                        escrows.get(fee.request).orElseThrow().fee.ifPresent(id -> call.call(new Money.Release(id))));
+        forCourt.action(PayFee.class, this::payFee);
         forCourt.command(SettleTrade.class, this::settle);
+        forCourt.command(SplitTrade.class, this::split);
     }
 
     Optional<EscrowId> escrow(RequestId id) {
@@ -62,7 +64,7 @@ final class Payments {
         try {
             escrows.put(
                     request.id(),
-                    new HeldMoney(price, holdAmount(request, Money.account(MarketCourt.COURT_TAG), fee, call)));
+                    new HeldMoney(price, holdAmount(request, Money.account(MarketCourt.COURT_TAG), fee, call), fee));
         } catch (RefusedException refusal) {
             close(price, call);
             throw refusal.is(LedgerStatus.INSUFFICIENT_FUNDS)
@@ -75,18 +77,14 @@ final class Payments {
         if (amount == 0) {
             return Optional.empty();
         }
-        Money.Hold hold = new Money.Hold(
-                payee,
-                amount,
-                timeout(request.terms(), call),
-                "order " + request.id().message());
+        Money.Hold hold = new Money.Hold(payee, amount, "order " + request.id().message());
         return Optional.of(call.call(new Money.HoldFor(request.buyer(), hold)).escrow());
     }
 
     private static EscrowId holdCoins(RequestTerms terms, List<CoinId> coins, Invocation call) {
         Money.Held held;
         try {
-            held = call.call(new Money.HoldCoins(terms.provider(), coins, timeout(terms, call)));
+            held = call.call(new Money.HoldCoins(terms.provider(), coins));
         } catch (RefusedException refusal) {
             throw new RefusedException(
                     MarketStatus.PAYMENT_NOT_HELD, refusal.reply().statusName());
@@ -98,15 +96,34 @@ final class Payments {
         return held.escrow();
     }
 
-    private static Duration timeout(RequestTerms terms, Invocation call) {
-        return Duration.of(terms.escrowEndMicros() - call.nowMicros(), ChronoUnit.MICROS);
+    /** Refuses a reply for which the seller could not be paid. */
+    void requirePrice(RequestId id, Invocation call) {
+        call.require(!isRefunded(escrow(id), call), LedgerStatus.ESCROW_UNKNOWN, MarketReason.PRICE_REFUNDED.with());
     }
 
-    /** Pays the provider and returns the fee. Answers false if the escrow has expired, which a reply never finds. */
+    /** The court gets the whole fee, or the buyer's dispute is refused. */
+    private void payFee(PayFee order, Invocation call) {
+        HeldMoney held = escrows.get(order.request).orElseThrow();
+        if (isRefunded(held.fee, call)) {
+            call.call(new Money.Pay(Money.account(MarketCourt.COURT_TAG), held.feeAmount, "dispute fee"));
+        } else {
+            held.fee.ifPresent(id -> call.call(new Money.Release(id)));
+        }
+    }
+
+    /** Pays the provider and returns the fee. Answers false if the authority has refunded the price. */
     boolean release(RequestId id, Invocation call) {
         HeldMoney held = escrows.remove(id).orElseThrow();
         close(held.fee, call);
-        return held.price.isEmpty() || MarketService.releaseUnlessExpired(held.price.get(), call) > 0;
+        if (isRefunded(held.price, call)) {
+            return false;
+        }
+        held.price.ifPresent(price -> call.call(new Money.Release(price)));
+        return true;
+    }
+
+    private static boolean isRefunded(Optional<EscrowId> escrow, Invocation call) {
+        return escrow.isPresent() && !call.service(LedgerService.class).isOpen(escrow.get());
     }
 
     /** Returns price and fee to the buyer. */
@@ -122,6 +139,16 @@ final class Payments {
         }
         refund(trade.request, call);
         return false;
+    }
+
+    private boolean split(SplitTrade trade, Invocation call) {
+        Optional<EscrowId> price = escrow(trade.request);
+        boolean isHeld = !isRefunded(price, call);
+        if (isHeld) {
+            price.ifPresent(id -> call.call(new Money.ReleasePart(id, trade.seller, trade.amount)));
+        }
+        refund(trade.request, call);
+        return isHeld;
     }
 
     private static void close(Optional<EscrowId> escrow, Invocation call) {

@@ -46,12 +46,14 @@ final class Queues {
 
     private record ItemLeaseEnd(NamedPosition position) {}
 
+    private final Definition service;
     private final LeasedMap<String, WorkQueue> queues;
     private final ServiceMap<NamedPosition, QueueItem> ready;
     private final ServiceMap<NamedPosition, ItemLease> claimed;
     private final Quotas claims;
 
     Queues(Definition service) {
+        this.service = service;
         ready = service.map("ready", NamedPosition.class, QueueItem.class);
         claimed = service.map("claimed", NamedPosition.class, ItemLease.class);
         claims = new Quotas(service, "claims-of-clients", MarketLimits.CLAIMS_PER_CLIENT);
@@ -113,7 +115,7 @@ final class Queues {
         TimerId end = call.afterMicros(command.leaseMicros(), new ItemLeaseEnd(position));
         claimed.put(position, new ItemLease(item, call.client(), end));
         queues.use(command.queue(), call);
-        return new ClaimedItem(item, end.dueMicros());
+        return new ClaimedItem(item, call.nowMicros() + command.leaseMicros());
     }
 
     private void acknowledge(Acknowledge command, Invocation call) {
@@ -121,7 +123,7 @@ final class Queues {
         NamedPosition position = new NamedPosition(command.queue(), command.number());
         ItemLease lease = claimed.require(position, MarketStatus.ITEM_NOT_CLAIMED);
         call.require(lease.claimant().equals(call.client()), MarketStatus.NOT_THE_CLAIMANT);
-        call.require(call.nowMicros() < lease.end().dueMicros(), MarketStatus.LEASE_LAPSED);
+        call.require(service.dueTime(lease.end()).filter(call.now()::isBefore).isPresent(), MarketStatus.LEASE_LAPSED);
         QueueItem item = endLease(position, call);
         queues.replace(command.queue(), queue.without(item.body()));
     }

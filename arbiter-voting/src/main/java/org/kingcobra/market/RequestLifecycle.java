@@ -1,8 +1,6 @@
 package org.kingcobra.market;
 
 import com.google.protobuf.ByteString;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -109,8 +107,8 @@ final class RequestLifecycle {
 
     private ServiceRequest place(RequestId id, PurchaseOrder order, Digest content, Invocation call) {
         ServiceOffer offer = acceptedOffer(order, call);
-        ServiceRequest request = requestOf(id, order, offer, content, call);
-        book.open(request, deadline(request, call));
+        ServiceRequest undated = requestOf(id, order, offer, content, call);
+        ServiceRequest request = book.open(undated, deadline(undated, call));
         payments.hold(request, order.coins(), call);
         if (order.provider().isEmpty() && order.coins().isEmpty()) {
             routes.put(id, new Route(order, List.of(router.account(offer.provider()))));
@@ -122,33 +120,23 @@ final class RequestLifecycle {
     private ServiceRequest requestOf(
             RequestId id, PurchaseOrder order, ServiceOffer offer, Digest content, Invocation call) {
         long frameMicros = order.timeFrameMicros() == 0 ? offer.leastTimeFrameMicros() : order.timeFrameMicros();
-        // A seller to whom a late timer passes the order gets the whole time frame.
-        long publishedMicros = call.nowMicros() + call.context().latenessMicros();
-        long deadlineMicros = Math.addExact(publishedMicros, frameMicros);
         TypeTerms signed = signedTerms(order, call);
-        long disputeMicros = signed.isDisputable()
-                ? signed.disputeWindowMicros()
-                        + TimeUnit.MICROSECONDS.convert(
-                                call.service(MarketService.MarketCourt.class).maxCaseDuration())
-                : 0;
         RequestTerms terms = new RequestTerms(
                 order.type(),
                 offer.provider(),
                 offer.price(),
-                publishedMicros,
-                deadlineMicros,
+                TimeUnit.MICROSECONDS.convert(call.runningTime()),
+                frameMicros,
+                /* deadlineMicros= */ 0,
                 content,
                 call.nextId(),
                 signed,
-                offer.warranty(),
-                deadlineMicros + disputeMicros + MarketLimits.DAY_MICROS);
+                offer.warranty());
         return new ServiceRequest(id, terms, order.body(), Settlement.OPEN);
     }
 
     private static TimerId deadline(ServiceRequest request, Invocation call) {
-        return call.at(
-                Instant.EPOCH.plus(request.terms().deadlineMicros(), ChronoUnit.MICROS),
-                new RequestDeadline(request.id()));
+        return call.afterMicros(request.terms().timeFrameMicros(), new RequestDeadline(request.id()));
     }
 
     private void announce(ServiceRequest request, ServiceOffer offer, Invocation call) {
@@ -209,6 +197,7 @@ final class RequestLifecycle {
         ServiceRequest request = awaitingReply(reply.request(), call);
         call.require(reply.charge() <= request.terms().price(), MarketStatus.CHARGE_ABOVE_THE_PRICE_AGREED);
         call.require(reply.charge() >= request.terms().price(), MarketStatus.CHARGE_BELOW_THE_PRICE_AGREED);
+        payments.requirePrice(request.id(), call);
         if (!request.terms().typeTerms().isDisputable()) {
             payments.release(request.id(), call);
         } else if (!call.service(MarketService.MarketCourt.class)
@@ -226,7 +215,15 @@ final class RequestLifecycle {
                 () -> close(request, Settlement.replied(reply.charge(), call.nowMicros(), reply.goods()), call));
     }
 
+    /** The buyer may end an overdue request, so that a backlog of timers cannot keep its money locked. */
     private ServiceRequest decline(DeclineRequest decline, Invocation call) {
+        ServiceRequest found = book.require(decline.request());
+        if (found.buyer().equals(call.client())
+                && found.isOpen()
+                && found.terms().deadlineMicros() <= call.nowMicros()) {
+            routes.remove(found.id());
+            return expire(found.id(), call);
+        }
         ServiceRequest request = awaitingReply(decline.request(), call);
         return call.withoutQuota(
                 request.buyer(), () -> fail(request, Settlement.declined(call.nowMicros(), decline.reason()), call));
@@ -242,8 +239,8 @@ final class RequestLifecycle {
         return request;
     }
 
-    private void expire(RequestId id, Invocation call) {
-        call.withoutQuota(
+    private ServiceRequest expire(RequestId id, Invocation call) {
+        return call.withoutQuota(
                 id.buyer(), () -> fail(book.get(id).orElseThrow(), Settlement.expired(call.nowMicros()), call));
     }
 
@@ -272,7 +269,7 @@ final class RequestLifecycle {
         } catch (RefusedException impossible) {
             return false;
         }
-        book.replace(next, deadline(next, call), call);
+        next = book.replace(next, deadline(next, call), call);
         routes.put(
                 next.id(),
                 new Route(

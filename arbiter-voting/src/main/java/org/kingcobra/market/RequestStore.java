@@ -35,6 +35,7 @@ final class RequestStore {
 
     private record RetentionEnd(RequestId request) {}
 
+    private final Definition service;
     private final ServiceMap<RequestId, StoredRequest> requests;
 
     /** An order pays for its goods in advance, so that replies cannot take an account beyond its quota. */
@@ -53,6 +54,7 @@ final class RequestStore {
     private final ServiceMap<Integer, MessageId> floors;
 
     RequestStore(Definition service) {
+        this.service = service;
         requests = service.map("requests", RequestId.class, StoredRequest.class);
         reserved = service.map("room-for-goods", RequestId.class, ByteString.class);
         openByProvider = service.map("open-by-provider", OpenByProvider.class, Done.class);
@@ -64,11 +66,19 @@ final class RequestStore {
     }
 
     Optional<ServiceRequest> get(RequestId id) {
-        return requests.get(id).map(StoredRequest::request);
+        return requests.get(id).map(this::current);
     }
 
     ServiceRequest require(RequestId id) {
-        return requests.require(id, MarketStatus.REQUEST_UNKNOWN).request();
+        return current(requests.require(id, MarketStatus.REQUEST_UNKNOWN));
+    }
+
+    /** The deadline of an open request is that of its timer, which each outage postpones. */
+    private ServiceRequest current(StoredRequest stored) {
+        ServiceRequest request = stored.request();
+        return request.isOpen()
+                ? service.dueTime(stored.timer()).map(request::withDeadline).orElse(request)
+                : request;
     }
 
     int countOpenAt(ClientId provider) {
@@ -84,24 +94,26 @@ final class RequestStore {
                 .toList();
     }
 
-    /** Adds an open request, or refuses if its buyer has reached a limit. */
-    void open(ServiceRequest request, TimerId deadline) {
+    /** Adds an open request and returns it with its deadline, or refuses if its buyer has reached a limit. */
+    ServiceRequest open(ServiceRequest undated, TimerId deadline) {
+        ServiceRequest request = current(new StoredRequest(undated, deadline));
         openOfProviders.take(request.provider(), MarketStatus.QUOTA_EXHAUSTED);
         openOfBuyers.take(request.buyer(), MarketStatus.QUOTA_EXHAUSTED);
         requests.put(request.id(), new StoredRequest(request, deadline));
         reserved.put(request.id(), ROOM_FOR_GOODS);
         openByProvider.put(OpenByProvider.of(request), Done.DONE);
+        return request;
     }
 
     /** Gives an open request to another provider. */
-    void replace(ServiceRequest next, TimerId deadline, Invocation call) {
+    ServiceRequest replace(ServiceRequest next, TimerId deadline, Invocation call) {
         unlist(next.id(), call);
-        open(next, deadline);
+        return open(next, deadline);
     }
 
     private ServiceRequest unlist(RequestId id, Invocation call) {
         StoredRequest stored = requests.get(id).orElseThrow();
-        ServiceRequest open = stored.request();
+        ServiceRequest open = current(stored);
         check(open.isOpen(), "%s ends twice, it is %s", id, open.state());
         call.cancel(stored.timer());
         reserved.remove(id);

@@ -7,6 +7,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
@@ -69,10 +70,10 @@ final class SellerSelector {
     void addSetback(TypeId type, ClientId buyer, ClientId seller, Invocation call) {
         setbacksByEnd
                 .first()
-                .filter(oldest -> oldest.getKey() <= call.nowMicros())
+                .filter(oldest -> oldest.getKey() <= runningMicros(call))
                 .ifPresent(oldest -> setbackEndsMicros.remove(oldest.getValue().getKey()));
         setbackEndsMicros.put(
-                new Setback(type, buyer, account(seller)), call.nowMicros() + MarketLimits.SETBACK_MICROS);
+                new Setback(type, buyer, account(seller)), runningMicros(call) + MarketLimits.SETBACK_MICROS);
     }
 
     /** The best offer of an account that the order has not tried. Refuses if there is none, or if no seller covers its warranty. */
@@ -113,6 +114,10 @@ final class SellerSelector {
         throw uncovered();
     }
 
+    private static long runningMicros(Invocation call) {
+        return TimeUnit.MICROSECONDS.convert(call.runningTime());
+    }
+
     ClientId account(ClientId key) {
         return service.space().journal().storage().accounts().of(key);
     }
@@ -121,7 +126,7 @@ final class SellerSelector {
         return setbackEndsMicros
                 .withPrefix(type, buyer)
                 .entries()
-                .filter(setback -> setback.getValue() > call.nowMicros())
+                .filter(setback -> setback.getValue() > runningMicros(call))
                 .map(setback -> setback.getKey().account)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -3,6 +3,9 @@ package org.kingcobra.market;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -44,6 +47,21 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
         return state() == RequestState.OPEN;
     }
 
+    ServiceRequest withDeadline(Instant deadline) {
+        RequestTerms moved = new RequestTerms(
+                terms.type,
+                terms.provider,
+                terms.price,
+                terms.startMicros,
+                terms.timeFrameMicros,
+                TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, deadline)),
+                terms.content,
+                terms.number,
+                terms.typeTerms,
+                terms.warranty);
+        return new ServiceRequest(id, moved, body, settlement);
+    }
+
     ServiceRequest ended(Settlement end) {
         return new ServiceRequest(id, terms, ByteString.EMPTY, end);
     }
@@ -64,37 +82,34 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
      * The terms of a request. The provider agreed to them by its quote, and the buyer by its order.
      *
      * @param price the quote, which is held in escrow
-     * @param deadlineMicros agreed time from which no reply is accepted, and the price is refunded
+     * @param startMicros the group's running time when this provider got the request
+     * @param timeFrameMicros the running time that the provider has for its reply
+     * @param deadlineMicros agreed time from which no reply is accepted, and the price is refunded. An outage postpones
+     *     it, and looking up an open request gives the current value
      * @param content SHA-256 of the command that published the request
      * @param number a later request has a higher one
      * @param typeTerms the terms of the type when the request was published
      * @param warranty the amount that the provider locks with its reply
-     * @param escrowEndMicros agreed time at which the ledger returns all that is still locked. The trade and its case end
-     *     before that
      */
     public record RequestTerms(
             TypeId type,
             ClientId provider,
             long price,
-            long publishedAtMicros,
+            long startMicros,
+            long timeFrameMicros,
             long deadlineMicros,
             Digest content,
             long number,
             TypeTerms typeTerms,
-            long warranty,
-            long escrowEndMicros) {
+            long warranty) {
         /**
          * Checks the values.
          *
-         * @throws IllegalArgumentException if the price is out of range, or the deadline is not after the publication
+         * @throws IllegalArgumentException if the price is out of range, or the time frame is not positive
          */
         public RequestTerms {
             MarketArguments.price(price);
-            checkArgument(
-                    deadlineMicros > publishedAtMicros,
-                    "expected a deadline after %s, got %s",
-                    publishedAtMicros,
-                    deadlineMicros);
+            checkArgument(timeFrameMicros > 0, "expected a positive time frame, got %s", timeFrameMicros);
         }
     }
 

@@ -3,7 +3,6 @@ package org.kingcobra.court;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.court.CourtFixture.FRAME;
 import static org.kingcobra.court.CourtFixture.GOOD;
-import static org.kingcobra.court.CourtFixture.HONEST;
 import static org.kingcobra.court.CourtFixture.POOR;
 import static org.kingcobra.court.CourtFixture.PRICE;
 import static org.kingcobra.court.CourtFixture.WINDOW;
@@ -12,7 +11,6 @@ import static org.kingcobra.court.CourtFixture.micros;
 import static org.kingcobra.court.CourtFixture.withRoll;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -23,6 +21,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.Join;
@@ -139,7 +138,10 @@ class AttackTest {
     record Accuse() implements Command<Long> {}
 
     private static final class Park {
+        final StorageBudget storage;
+
         Park(Definition service) {
+            storage = service.space().journal().storage();
             service.command(
                     Accuse.class,
                     (unused, call) ->
@@ -154,27 +156,23 @@ class AttackTest {
         assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, court.party("stranger", 0).client, new Accuse());
     }
 
-    /** A seller's own buyer gets its fees back, so such disputes cost nothing. */
     @Test
-    void disputesOfTheMarketDoNotCrowdOutThoseOfServices() {
-        CourtFixture court = new CourtFixture(
-                Collections.nCopies(5, HONEST),
-                rules -> Court.mount(rules, new Court.Capacity(100, 100, 2)),
-                Services.mount(Park::new));
-        Party seller = court.seller("seller", 100);
-        Party puppet = court.party("puppet", 100);
-        IntStream.range(0, 2).forEach(trade -> puppet.dispute(puppet.buy(seller, GOOD)));
-
+    void stagedDisputesCrowdOutNeitherAnotherClaimantNorABuyer() {
+        CourtFixture court = withRoll(5, 0, Services.mount(Park::new));
+        Party puppet = court.party("puppet", 1_000);
         Party asker = court.party("asker", 100);
+        RequestId request = puppet.buy(court.seller("seller", 100), GOOD);
+        court.harness.service(Park.class).storage.limitTo(1);
+        IntStream.range(0, 31).forEach(i -> puppet.client.call(new Accuse()));
+        assertRefused(CourtStatus.COURT_FULL, puppet.client, new Accuse());
+
+        puppet.dispute(request);
         asker.client.call(new Accuse());
-        assertRefused(CourtStatus.COURT_FULL, asker.client, new Accuse());
-        puppet.client.call(new Accuse());
-        assertRefused(CourtStatus.COURT_FULL, court.party("third", 100).client, new Accuse());
     }
 
     @Test
     void bondedMembersDoNotCrowdOutArbiters() {
-        CourtFixture court = new CourtFixture(List.of(), rules -> Court.mount(rules, new Court.Capacity(2, 100, 100)));
+        CourtFixture court = new CourtFixture(List.of(), rules -> Court.mount(rules, new Court.Capacity(2, 100)));
         Party first = court.seller("first", 0);
         court.seller("second", 0);
         assertRefused(CourtStatus.COURT_FULL, court.party("third", 100).client, new Join("third"));

@@ -127,7 +127,7 @@ final class CourtFixture {
                 more);
     }
 
-    private static Identity identity(String name) {
+    static Identity identity(String name) {
         return IDENTITIES.computeIfAbsent(name, ServiceHarness::identity);
     }
 

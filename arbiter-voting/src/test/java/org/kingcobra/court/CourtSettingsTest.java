@@ -3,11 +3,9 @@ package org.kingcobra.court;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.court.CourtFixture.GOOD;
-import static org.kingcobra.court.CourtFixture.POOR;
 import static org.kingcobra.court.CourtFixture.assertRefused;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -67,15 +65,6 @@ class CourtSettingsTest {
         assertEquals(100 - 5 - 15, buyer.balance());
         assertEquals(1 + 3, court.ledger().balance(CourtFixture.key("arbiter 0")));
         assertEquals(7, court.authority.call(new CourtCommands.LookUpRules()).feePerSeat());
-    }
-
-    @Test
-    void aBondOutlastsACaseAlthoughTheResponseTimeWasShortened() {
-        set("responseSeconds", Long.toString(Duration.ofDays(21).toSeconds())).orThrow();
-        long number = buyer.dispute(buyer.buy(seller, POOR));
-        set("responseSeconds", "0.5").orThrow();
-        Instant leavesAt = seller.client.call(new CourtCommands.Leave());
-        assertTrue(leavesAt.isAfter(court.openCase(number).endsBy()), leavesAt::toString);
     }
 
     @Test

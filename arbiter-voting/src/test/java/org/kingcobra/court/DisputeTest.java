@@ -22,16 +22,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Command;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Standing;
-import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCase.Phase;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
@@ -139,15 +135,16 @@ class DisputeTest {
     }
 
     @Test
-    void withheldNonceLosesTheCaseAndTheFee() {
+    void missedNonceConvenesTheWholeRoll() {
+        IntStream.range(5, 9).forEach(court::enrolHonest);
         long number = buyer.dispute(buyer.buy(seller, POOR));
         buyer.stop();
         court.run();
         assertRefused(CourtStatus.SEAL_MISMATCH, buyer.client, new RevealNonce(number, Digest.ZERO));
         court.pass(RESPONSE);
-        assertEquals(Outcome.ABANDONED, court.outcome(number));
-        assertEquals(
-                List.of(95L, 110L, 0), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
+        assertEquals(9, court.openCase(number).awaited().size());
+        court.run();
+        assertEquals(Outcome.UPHELD, court.outcome(number));
     }
 
     @Test
@@ -175,13 +172,17 @@ class DisputeTest {
     }
 
     @Test
-    void disputeWithoutArbitersIsRefusedAndTheWindowStaysOpen() {
+    void disputeWithoutArbitersWaitsForThem() {
         RequestId request = buyer.buy(seller, POOR);
         IntStream.range(0, 5).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
-        assertRefused(CourtStatus.NOT_ENOUGH_ARBITERS, buyer.client, new Dispute(request));
+        long number = buyer.client.call(new Dispute(request));
+        court.pass(Duration.ofDays(10));
+        assertEquals(List.of(95L, 80L), List.of(buyer.balance(), seller.balance()));
 
-        court.pass(WINDOW);
-        assertEquals(List.of(100L, 110L), List.of(buyer.balance(), seller.balance()));
+        court.enrolHonest(5);
+        court.pass(Duration.ZERO);
+        court.run();
+        assertEquals(Outcome.UPHELD, court.outcome(number));
     }
 
     @Test
@@ -195,28 +196,6 @@ class DisputeTest {
 
         court.pass(RESPONSE);
         assertEquals(Outcome.UPHELD, court.outcome(number));
-    }
-
-    record Hog() implements Command<Done> {}
-
-    /** The escrow would expire during such a case, and so refund the buyer whatever the arbiters decide. */
-    @Test
-    void buyerCannotDisputeWhileTheEndOfItsWindowWaitsInABacklog() {
-        CourtFixture busy = withRoll(5, 0, Services.mount("hog", service -> {
-            service.action(Hog.class, (hog, call) -> call.after(Duration.ofMinutes(1), hog));
-            service.timer(Hog.class, (hog, call) -> service.spend(EnvelopeWork.CLIENT_STEPS_MAX - 10_000));
-            return service;
-        }));
-        Party honest = busy.seller("seller", 100);
-        Party thief = busy.party("buyer", 100);
-        RequestId request = thief.buy(honest, GOOD);
-        IntStream.range(0, 4).forEach(i -> thief.client.call(new Hog()));
-        Duration outage = WINDOW.plus(CourtRules.maxCaseDuration(RESPONSE)).plusDays(1);
-        busy.harness.advanceTo(busy.harness.agreedTimeMicros() + CourtFixture.micros(outage));
-
-        assertRefused(CourtStatus.NOT_DISPUTABLE, thief.client, new Dispute(request));
-        busy.pass(RESPONSE);
-        assertEquals(List.of(100L, 110L), List.of(thief.balance(), honest.balance()));
     }
 
     @Test
@@ -236,20 +215,23 @@ class DisputeTest {
         assertEquals(
                 List.of(Outcome.UPHELD, 110L, 180L),
                 List.of(slow.outcome(number), victim.balance(), cheat.record().bond()));
+        slow.pass(CourtRules.NOTICE);
+        assertEquals(180, cheat.balance());
     }
 
     @Test
     void claimNeedsAMajorityOfTheSeats() {
+        IntStream.range(0, 5).forEach(i -> court.harness.client("arbiter " + i).call(new CourtCommands.Attend()));
         IntStream.range(0, 3).forEach(i -> court.programs.remove(key("arbiter " + i)));
         long number = buyer.dispute(buyer.buy(seller, POOR));
         court.run();
         court.pass(RESPONSE);
         court.run();
 
-        assertEquals(Outcome.UNDECIDED, court.outcome(number));
+        assertEquals(Phase.WAITING, court.openCase(number).phase());
         assertEquals(
-                List.of(100L, 110L, 0), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
-        Instant now = court.verdict(number).at();
+                List.of(95L, 80L, 0), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
+        Instant now = court.harness.agreedTime();
         assertEquals(
                 List.of(true, true, true, false, false),
                 IntStream.range(0, 5)
@@ -407,7 +389,7 @@ class DisputeTest {
         for (Vote vote : List.of(Vote.UPHOLD, Vote.REJECT)) {
             Panel.Ballot voted = new Panel.Ballot(buyer.key, Optional.empty(), Optional.of(vote));
             Panel.Ballot silent = new Panel.Ballot(seller.key, Optional.empty(), Optional.empty());
-            assertEquals(Outcome.UNDECIDED, new Panel(2, 0, List.of(voted, silent)).outcome());
+            assertEquals(Optional.empty(), new Panel(2, 2, 0, List.of(voted, silent)).outcome());
         }
     }
 

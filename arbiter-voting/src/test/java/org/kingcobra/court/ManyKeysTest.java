@@ -2,6 +2,7 @@ package org.kingcobra.court;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.PRICE;
 import static org.kingcobra.court.CourtFixture.assertRefused;
@@ -14,13 +15,19 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Contest;
+import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.PartyMarket.Accuse;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.DefineType;
@@ -100,20 +107,93 @@ class ManyKeysTest {
     }
 
     @Test
-    void theKeysOfAPartyShareItsPlacesForDisputesAndAVerdictFreesOne() {
+    void theKeysOfAPartyShareItsQuotaOfEvidenceAndAVerdictFreesIt() {
         Client accused = market.client("sam");
-        Accuse accuse = new Accuse(accused.id());
+        Accuse accuse = new Accuse(accused.id(), "x".repeat(CourtLimits.EVIDENCE_BYTES));
         Client first = member("eve 1");
         Client second = member("eve 2");
         long oldest = first.call(accuse);
-        IntStream.range(1, PartyMarket.MEMBERS / 2).forEach(i -> first.call(accuse));
+        IntStream.range(0, 7).forEach(i -> first.call(accuse));
         assertRefused(CourtStatus.COURT_FULL, second, accuse);
-        buyer.call(accuse);
 
         accused.call(new Concede(oldest));
         market.harness.advance(Duration.ofSeconds(1));
-
         second.call(accuse);
         assertRefused(CourtStatus.COURT_FULL, first, accuse);
+
+        IntStream.range(0, 8).forEach(i -> buyer.call(accuse)); // Nothing remains free.
+    }
+
+    @Test
+    void concededClaimsAreChargedToTheirClaimantAndDisplaceOnlyItsOwnVerdicts() {
+        Client accused = market.client("sam");
+        Client stager = member("eve 1");
+        long honest = buyer.call(new Accuse(accused.id(), "photo"));
+        accused.call(new Concede(honest));
+        for (int i = 0; i < 8; i++) {
+            long number = stager.call(new Accuse(accused.id(), "x".repeat(CourtLimits.EVIDENCE_BYTES)));
+            accused.call(new Contest(number));
+            assertTrue(market.storedBytes(accused.id()) < CourtLimits.EVIDENCE_BYTES);
+            accused.call(new Concede(number));
+            market.harness.advance(Duration.ofSeconds(1));
+        }
+        List<Verdict> kept = buyer.call(new CourtCommands.ListDecisions(Long.MAX_VALUE));
+        assertEquals(List.of(4, honest), List.of(kept.size(), kept.get(3).number()));
+    }
+
+    @Test
+    void arbitersSitOnlyIfTheGroupServesThemAndTheOtherSeatsStayVacant() {
+        Client authority = market.client("judge");
+        Client accused = market.client("sam");
+        PartyMarket.ARBITERS.forEach(name -> new GroupAuthority(authority).revoke(CourtFixture.key(name)));
+        assertRefused(CourtStatus.NOT_AN_ARBITER, authority, new Enrol(CourtFixture.key("without a permit")));
+        authority.call(new Enrol(market.client("eve 1").id()));
+        for (Client party : List.of(buyer, accused)) {
+            assertThrows(MoreApprovalsNeededException.class, () -> new GroupAuthority(party).suspend("eve"));
+        }
+        new GroupAuthority(authority).suspend("eve");
+        assertEquals(List.of(), panelAgainst(accused).ballots());
+
+        authority.call(new Enrol(market.client("bob 1").id()));
+        Panel panel = panelAgainst(accused);
+        assertEquals(List.of(5, 1), List.of(panel.seats(), panel.ballots().size()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true, false", "1, true, true", "5, false, true"})
+    void arbiterOfALitigantsPartyIsSkippedOnlyIfItHasConsentedAndTwoOthersRemain(
+            int others, boolean hasConsented, boolean sits) {
+        Client authority = market.client("judge");
+        Client accused = market.client("sam");
+        Identity arbiter = CourtFixture.identity("arbiter");
+        if (hasConsented) {
+            new GroupAuthority(accused).permit(arbiter);
+        } else {
+            new GroupAuthority(accused).permit(arbiter.id());
+        }
+        authority.call(new Enrol(arbiter.id()));
+        PartyMarket.ARBITERS.stream().skip(others).forEach(name -> authority.call(new Dismiss(CourtFixture.key(name))));
+        assertEquals(sits, panelAgainst(accused).ballot(arbiter.id()).isPresent());
+    }
+
+    @Test
+    void revokedPermitsDoNotShrinkAPanel() {
+        Client authority = market.client("judge");
+        List.of("bob 1", "bob 2")
+                .forEach(name -> authority.call(new Enrol(market.client(name).id())));
+        long number = buyer.call(new Accuse(market.client("sam").id(), "photo"));
+        market.client("sam").call(new Contest(number));
+        PartyMarket.ARBITERS.forEach(name -> new GroupAuthority(authority).revoke(CourtFixture.key(name)));
+        market.harness.advance(Duration.ofDays(1));
+        Panel panel = buyer.call(new LookUpCase(number)).panel();
+        assertEquals(
+                List.of(PartyMarket.ARBITERS.size() + 2, 2),
+                List.of(panel.seats(), panel.ballots().size()));
+    }
+
+    private Panel panelAgainst(Client accused) {
+        long number = buyer.call(new Accuse(accused.id(), "photo"));
+        accused.call(new Contest(number));
+        return buyer.call(new LookUpCase(number)).panel();
     }
 }

@@ -116,6 +116,6 @@ class OffenceTest {
         assertRefused(
                 CourtStatus.ONLY_FOR_SERVICES,
                 warden.client,
-                new Offence.Ask("littering", suspect.key, "Well?", POOR, Duration.ZERO));
+                new Offence.Ask("littering", suspect.key, "Well?", POOR, Duration.ZERO, /* allowsSplit= */ false));
     }
 }

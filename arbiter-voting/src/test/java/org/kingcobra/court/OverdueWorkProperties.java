@@ -11,6 +11,7 @@ import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.LeasedMap;
@@ -43,14 +45,13 @@ import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.SensorValue;
 import org.kingcobra.mac.EscrowId;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketEvents.RequestClosed;
 import org.kingcobra.market.ServiceRequest.RequestState;
 
-/** Overdue work of the ledger, the market, the court, fusion, two typed services and a low-level service runs in one order. */
+/** Overdue work of the ledger, the market, the court, fusion, two typed services and a low-level service keeps the order of its queue. */
 class OverdueWorkProperties {
-    private static final Duration OUTAGE = Duration.ofDays(3).plusSeconds(30);
+    private static final Duration JUMP = Duration.ofDays(3).plusSeconds(30);
     private static final String PERIODIC = "periodic";
 
     enum Kind {
@@ -83,14 +84,22 @@ class OverdueWorkProperties {
 
     record Settle(long id, EscrowId escrow) {}
 
-    private record Run(String name, Instant time) {}
+    private record Run(String name, Instant time) {
+        String queue() {
+            return switch (name) {
+                case "trade", "expiry" -> "market";
+                case "alarm" -> name;
+                default -> "shop";
+            };
+        }
+    }
 
     @Property(tries = 20, shrinking = ShrinkingMode.OFF)
     @Tag("heavy")
-    void oneLongJumpRunsTheSameWorkInTheSameOrderAsManyShortOnes(@ForAll long seed) {
+    void oneLongJumpRunsTheSameWorkInTheSameOrderOfEachQueueAsManyShortOnes(@ForAll long seed) {
         Group calm = new Group(seed);
         Group late = new Group(seed);
-        Instant end = calm.now().plus(OUTAGE);
+        Instant end = calm.now().plus(JUMP);
 
         SplittableRandom steps = new SplittableRandom(seed);
         while (calm.now().isBefore(end)) {
@@ -99,11 +108,14 @@ class OverdueWorkProperties {
         int readings = late.jumpTo(end);
 
         assertTrue(readings > 2, "the backlog must span several batches");
-        assertEquals(calm.withoutSkippedRuns(), late.withoutSkippedRuns());
-        assertTrue(Comparators.isInOrder(late.runs, Comparator.comparing(Run::time)), late.runs::toString);
+        for (String queue : List.of("shop", "market", "alarm")) {
+            List<Run> runs = late.withoutSkippedRuns(queue);
+            assertEquals(calm.withoutSkippedRuns(queue), runs);
+            assertTrue(Comparators.isInOrder(runs, Comparator.comparing(Run::time)), runs::toString);
+        }
         assertEquals(calm.seller.balance(), late.seller.balance());
         for (String name :
-                List.of("link", "echo", "daily", "refund", "lease", "verdict", "trade", "expiry", "alarm", "round")) {
+                List.of("link", "echo", "daily", "settle", "lease", "verdict", "trade", "expiry", "alarm", "round")) {
             assertTrue(late.runs.stream().anyMatch(run -> run.name().startsWith(name)), name);
         }
     }
@@ -130,6 +142,10 @@ class OverdueWorkProperties {
                 buyer.client.call(new Start(id, kind, minutes(random), minutes(random)));
             }
             cases.forEach(number -> seller.client.call(new Contest(number)));
+            // One arbiter seals and never reveals, so each verdict comes at a deadline.
+            ClientId silent = CourtFixture.key("arbiter 0");
+            Objects.requireNonNull(court.programs.remove(silent)).get().join();
+            court.run();
             buyer.order(seller);
             buyer.buy(seller, CourtFixture.GOOD);
         }
@@ -144,7 +160,7 @@ class OverdueWorkProperties {
 
         /** Returns the number of clock readings until no work is overdue. */
         int jumpTo(Instant time) {
-            court.harness.advanceTo(time);
+            court.harness.runTo(CourtFixture.micros(Duration.between(Instant.EPOCH, time)));
             int readings = 1;
             for (;
                     court.harness.unwrap(BatchExecutor.class).nextDueMicros() <= court.harness.agreedTimeMicros();
@@ -155,7 +171,7 @@ class OverdueWorkProperties {
         }
 
         /** A fixed period skips its missed runs, so only the first one is compared. */
-        List<Run> withoutSkippedRuns() {
+        List<Run> withoutSkippedRuns(String queue) {
             List<Run> kept = new ArrayList<>();
             for (Run run : runs) {
                 if (!run.name().startsWith(PERIODIC)
@@ -163,7 +179,7 @@ class OverdueWorkProperties {
                     kept.add(run);
                 }
             }
-            return kept;
+            return kept.stream().filter(run -> run.queue().equals(queue)).toList();
         }
 
         private void note(String name, Invocation call) {
@@ -205,7 +221,9 @@ class OverdueWorkProperties {
                     call.broadcast(new Linked(new Link(link.id(), link.left() - 1, link.delay())));
                 }
             });
-            service.on(Echo.class, (echo, call) -> call.after(echo.next().delay(), echo.next()));
+            service.on(
+                    Echo.class,
+                    (echo, call) -> call.at(call.now().plus(echo.next().delay()), echo.next()));
             service.timer(Settle.class, (settle, call) -> {
                 note("settle " + settle.id(), call);
                 call.call(new Money.Release(settle.escrow()));
@@ -237,9 +255,7 @@ class OverdueWorkProperties {
                             new Job("retried" + name, 0, call.now().plus(start.second())));
                 case PERIODIC -> call.every(start.first(), new Job(PERIODIC + name, 0, call.now()));
                 default -> {
-                    call.call(new Money.Hold(seller.key, 1, start.first()));
-                    EscrowId escrow = call.call(new Money.Hold(seller.key, 7, start.second()))
-                            .escrow();
+                    EscrowId escrow = call.call(new Money.Hold(seller.key, 7)).escrow();
                     call.after(start.first(), new Settle(start.id(), escrow));
                 }
             }
@@ -247,12 +263,13 @@ class OverdueWorkProperties {
 
         /** Each link of a chain passes through this service, without a delay. */
         private Definition defineAudit(Definition service) {
-            service.on(Linked.class, (linked, call) -> call.after(Duration.ZERO, new Echo(linked.next())));
+            service.on(
+                    Linked.class,
+                    (linked, call) -> call.inQueueOf("shop").after(Duration.ZERO, new Echo(linked.next())));
             service.timer(Echo.class, (echo, call) -> {
                 note("echo " + echo.next().id(), call);
                 call.broadcast(echo);
             });
-            service.on(EscrowRefunded.class, (refund, call) -> note("refund " + refund.id(), call));
             service.on(RequestClosed.class, (closed, call) -> {
                 if (closed.request().state() == RequestState.EXPIRED) {
                     note("expiry", call);

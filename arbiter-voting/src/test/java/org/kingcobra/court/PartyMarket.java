@@ -1,6 +1,7 @@
 package org.kingcobra.court;
 
 import com.google.common.collect.ImmutableList;
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,7 +31,7 @@ final class PartyMarket {
     private final Map<String, Client> clients = new TreeMap<>();
 
     /** Opens a service's dispute, and returns the number of its case. */
-    record Accuse(ClientId accused) implements Command<Long> {}
+    record Accuse(ClientId accused, String evidence) implements Command<Long> {}
 
     private record Probe(StorageBudget storage) {}
 
@@ -44,17 +45,22 @@ final class PartyMarket {
                 Court.mount(
                         CourtRules.defaults(
                                 mint, ARBITERS.stream().map(CourtFixture::key).toList()),
-                        new Court.Capacity(MEMBERS, MEMBERS, MEMBERS)),
+                        new Court.Capacity(MEMBERS, MEMBERS)),
                 Services.mount("probe", service -> {
                     service.command(
                             Accuse.class,
                             (accuse, call) -> Offence.named("littering")
-                                    .ask(call, accuse.accused, "Is this litter?", CourtFixture.GOOD));
+                                    .ask(
+                                            call,
+                                            accuse.accused,
+                                            "Is this litter?",
+                                            ByteString.copyFromUtf8(accuse.evidence)));
                     return new Probe(service.space().journal().storage());
                 }));
         storage = harness.service(Probe.class).storage;
         storage.limitTo(STORAGE_BYTES);
         harness.advanceTo(1_800_000_000_000_000L);
+        ARBITERS.forEach(this::client);
     }
 
     Client client(String name) {

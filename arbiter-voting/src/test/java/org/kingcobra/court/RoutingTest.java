@@ -108,9 +108,9 @@ class RoutingTest {
     }
 
     @Test
-    void theNextSellerGetsItsWholeTimeFrameAfterAnOutage() {
+    void theNextSellerGetsItsWholeTimeFrameFromALateExpiry() {
         RequestId request = buyer.client.call(ORDER).request();
-        court.harness.advanceTo(court.harness.agreedTimeMicros() + CourtFixture.micros(FRAME.multipliedBy(10)));
+        court.harness.runTo(court.harness.agreedTimeMicros() + CourtFixture.micros(FRAME.multipliedBy(10)));
         court.pass(FRAME.minusSeconds(1));
 
         dear.client.call(new Deliver(request, "good"));

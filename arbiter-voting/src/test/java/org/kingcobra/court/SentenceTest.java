@@ -192,9 +192,7 @@ class SentenceTest {
         assertRefused(
                 LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.PayFor(account, new Money.Pay(eve.key, 100)));
         assertRefused(
-                LedgerStatus.ONLY_FOR_SERVICES,
-                eve.client,
-                new Money.HoldFor(account, new Money.Hold(eve.key, 100, MONTH)));
+                LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.HoldFor(account, new Money.Hold(eve.key, 100)));
     }
 
     @Test
@@ -301,6 +299,7 @@ class SentenceTest {
                         new FusionRequests.SubmitReadings(channel, List.of(new Reading(round, lo, lo + 100))));
             }
         }
+        court.pass(Duration.ZERO);
     }
 
     @Test

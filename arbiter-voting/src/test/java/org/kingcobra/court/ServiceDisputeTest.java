@@ -8,6 +8,7 @@ import static org.kingcobra.court.CourtFixture.assertRefused;
 import static org.kingcobra.court.CourtFixture.key;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
@@ -26,17 +28,23 @@ import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.CourtCase.Phase;
+import org.kingcobra.court.CourtCommands.AcceptSplit;
 import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
+import org.kingcobra.court.CourtCommands.DecideCase;
 import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.ListWaitingCases;
+import org.kingcobra.court.CourtCommands.OfferSplit;
 import org.kingcobra.court.CourtCommands.RevealNonce;
+import org.kingcobra.court.CourtCommands.WaitingCases;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.Money;
 
 /** A user's service holds a price in escrow, and lets the court decide who gets it. Neither party is a member. */
@@ -66,16 +74,19 @@ class ServiceDisputeTest {
                 call.call(verdict.isForClaimant() ? new Money.Refund(price) : new Money.Release(price));
                 call.publish(new Settled(shipment, verdict.outcome().orElseThrow(), call.client()));
             };
+            Disputes.SplitHandler<String> divide = (shipment, split, call) -> {
+                split.pay(call, prices.remove(shipment).orElseThrow());
+                call.publish(new Settled(shipment, Outcome.SPLIT, call.client()));
+            };
             Disputes<String> quick = Disputes.declare(service, OFFENCE, String.class, settle);
-            Disputes<String> slow = Disputes.declare(service, "lost goods", String.class, WEEKS, settle);
+            Disputes<String> slow = Disputes.declare(service, "lost goods", String.class, WEEKS, settle, divide);
             service.event(Settled.class);
             service.action(Freeze.class, (freeze, call) -> frozen.set(freeze.isFrozen));
             service.command(Complain.class, (claim, call) -> {
                 Disputes<String> claims = claim.isSlow ? slow : quick;
                 prices.put(
                         claim.shipment,
-                        call.call(new Money.Hold(claim.carrier, PRICE, claims.maxDuration(call)))
-                                .escrow());
+                        call.call(new Money.Hold(claim.carrier, PRICE)).escrow());
                 return claims.open(call, claim.shipment, claim.carrier, claim.question, claim.evidence);
             });
         }
@@ -90,10 +101,9 @@ class ServiceDisputeTest {
     }
 
     private Vote vote = Vote.UPHOLD;
-    private final CourtFixture court = new CourtFixture(
-            Collections.<Judge>nCopies(9, matter -> vote),
-            Services.mount(Shipping::new),
-            Services.mount(Bystander::new));
+    private final Mount shipping = Services.mount("shipping", Shipping::new);
+    private final CourtFixture court =
+            new CourtFixture(Collections.<Judge>nCopies(9, matter -> vote), shipping, Services.mount(Bystander::new));
     private final Party shipper = court.party("shipper", 100);
     private final Party carrier = court.party("carrier", 0);
     private final List<Settled> settled = new ArrayList<>();
@@ -122,11 +132,6 @@ class ServiceDisputeTest {
         carrier.litigant.proceed(number).join().orThrow();
     }
 
-    /** The group stands still until this long after the case's deadline. */
-    private void stopFor(long number, Duration outage) {
-        court.harness.advanceTo(court.openCase(number).deadline().plus(outage));
-    }
-
     private void dismissAll() {
         IntStream.range(0, 9).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
     }
@@ -143,7 +148,7 @@ class ServiceDisputeTest {
     void concessionRefundsThePriceAndTheFee() {
         long number = complain(false);
         assertEquals("9 degrees", court.openCase(number).matter().evidenceText());
-        assertRefused(CourtStatus.NOT_YOUR_TURN, shipper.client, new Concede(number));
+        assertRefused(CourtStatus.NOT_YOUR_TURN, court.authority, new Concede(number));
         carrier.client.call(new Concede(number));
         assertSettledOnce(Outcome.CONCEDED, 100, 0);
     }
@@ -204,7 +209,11 @@ class ServiceDisputeTest {
     @Test
     void arbitersGetTheirWholeResponseTimeAfterAnOutage() {
         long number = complain(false);
-        court.harness.advanceTo(court.harness.agreedTimeMicros() + CourtFixture.micros(Duration.ofDays(2)));
+        carrier.client.call(new Contest(number));
+        court.harness.advanceTo(court.harness.agreedTime().plus(Duration.ofDays(90)));
+        assertEquals(
+                court.harness.agreedTime().plus(RESPONSE),
+                court.openCase(number).deadline());
         court.pass(RESPONSE.minusSeconds(1));
         assertEquals(Phase.SEAL, court.openCase(number).phase());
         assertSettledOnce(Outcome.UPHELD, 95, 0);
@@ -256,18 +265,59 @@ class ServiceDisputeTest {
     }
 
     @Test
-    void silentArbitersLeaveTheCaseUndecided() {
-        carrier.client.call(new Contest(complain(false)));
-        court.pass(RESPONSE);
-        assertSettledOnce(Outcome.UNDECIDED, 60, PRICE);
+    void caseWaitsForYearsAndIsReportedUnderItsService() {
+        long number = complain(false);
+        carrier.client.call(new Contest(number));
+        Instant since = court.openCase(number).deadline();
+        long before = court.harness.sequence();
+        court.pass(Duration.ofDays(730));
+        assertTrue(court.harness.sequence() - before < 50, "few timers");
+        assertEquals(
+                List.of(new WaitingCases("shipping", 1, number, since)), shipper.client.call(new ListWaitingCases()));
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+        assertEquals(List.of(), shipper.client.call(new ListWaitingCases()));
     }
 
     @Test
-    void caseIsUndecidedIfAllArbitersLeave() {
+    void authorityDecidesIfAllArbitersLeave() {
         long number = complain(false);
         dismissAll();
         carrier.client.call(new Contest(number));
-        assertSettledOnce(Outcome.UNDECIDED, 60, PRICE);
+        DecideCase order = new DecideCase(number, 100, "the logger shows 9 degrees");
+        assertRefused(CourtStatus.NOT_THE_AUTHORITY, shipper.client, order);
+        court.authority.call(order);
+        assertSettledOnce(Outcome.AWARDED, 100, 0);
+        assertTrue(court.verdict(number).explanation().endsWith(order.reason()));
+    }
+
+    @Test
+    void splitIsPaidByItsOwnHandlerAndKeepsTheFeeOfAPanel() {
+        vote = Vote.ABSTAIN;
+        long number = complain(true);
+        carrier.client.call(new Contest(number));
+        court.run();
+        carrier.client.call(new OfferSplit(number, 26, 9));
+        shipper.client.call(new AcceptSplit(number, 26, 9));
+        assertSettledOnce(Outcome.SPLIT, 55 + 10, 30);
+    }
+
+    @Test
+    void splitOfARefundedEscrowPaysNothing() {
+        long number = complain(true);
+        court.authority.call(new RefundEscrows(shipping.tag(), 1, Long.MAX_VALUE));
+        court.pass(Duration.ZERO);
+        court.authority.call(new DecideCase(number, 50, "unclear"));
+        assertSettledOnce(Outcome.SPLIT, 100, 0);
+    }
+
+    @Test
+    void splitIsRefusedWithoutItsHandlerAndALateConcessionCostsTheFee() {
+        long number = complain(false);
+        carrier.client.call(new Contest(number));
+        assertRefused(CourtStatus.SPLIT_NOT_SUPPORTED, carrier.client, new OfferSplit(number, 50, 0));
+        assertRefused(CourtStatus.SPLIT_NOT_SUPPORTED, court.authority, new DecideCase(number, 50, "unclear"));
+        carrier.client.call(new Concede(number));
+        assertSettledOnce(Outcome.CONCEDED, 95, 0);
     }
 
     @Test
@@ -314,20 +364,6 @@ class ServiceDisputeTest {
     }
 
     @Test
-    void arbitersStillVoteAfterAnOutageOfDays() {
-        stopFor(complain(false), Duration.ofDays(3));
-        assertSettledOnce(Outcome.UPHELD, 95, 0);
-    }
-
-    @Test
-    void verdictComesBeforeTheEscrowExpiresInAnOutageOfMonths() {
-        long number = complain(false);
-        stopFor(number, Duration.ofDays(90));
-        assertSettledOnce(Outcome.UNDECIDED, 60, PRICE);
-        assertTrue(court.verdict(number).explanation().contains("is undecided"));
-    }
-
-    @Test
     void badDisputesAreRefusedAndCostNothing() {
         assertRefused(
                 CourtStatus.ACCUSES_ITSELF,
@@ -353,13 +389,14 @@ class ServiceDisputeTest {
     }
 
     @Test
-    void disputeIsRefusedIfOnlyItsPartiesAreArbiters() {
+    void disputeWaitsIfOnlyItsPartiesAreArbiters() {
         dismissAll();
         court.authority.call(new Enrol(carrier.key));
-        assertRefused(
-                CourtStatus.NOT_ENOUGH_ARBITERS,
-                shipper.client,
-                new Complain("truck 7", carrier.key, "Spoiled?", "", false));
-        assertEquals(100, shipper.balance());
+        long number = complain(false);
+        court.pass(WEEKS);
+        assertEquals(List.of(), court.openCase(number).awaited());
+        court.enrolHonest(0);
+        court.pass(Duration.ZERO);
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
     }
 }

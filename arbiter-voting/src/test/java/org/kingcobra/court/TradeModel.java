@@ -103,13 +103,19 @@ final class TradeModel {
         long paid = feesByCase.getOrDefault(caseNumber, 0L);
         long warranty =
                 decision.request().map(deals::get).map(Deal::lockedWarranty).orElse(0L);
+        boolean hasSat =
+                decision.panels().stream().anyMatch(panel -> !panel.ballots().isEmpty());
         long cost = switch (decision.outcome()) {
-            case REJECTED, ABANDONED -> paid;
-            case UPHELD -> Math.max(0, FEE - warranty);
-            case CONCEDED, UNJUDGED, UNDECIDED -> 0;
+            case REJECTED, ABANDONED, DISMISSED -> paid;
+            case UPHELD, CONCEDED, UNJUDGED, AWARDED -> hasSat ? Math.max(0, FEE - warranty) : 0;
+            case SPLIT -> throw new AssertionError("nobody has offered a split");
         };
         add(decision.matter().claimant(), paid - cost);
         settle(decision.request().orElseThrow(), decision.outcome().isForClaimant());
+    }
+
+    void outage(long micros) {
+        deals.values().forEach(deal -> deal.windowEndMicros += micros);
     }
 
     void endWindows(long nowMicros) {

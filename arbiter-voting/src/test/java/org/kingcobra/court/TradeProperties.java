@@ -89,6 +89,7 @@ class TradeProperties {
         PAY_ALL,
         END_ESCROW,
         WAIT,
+        OUTAGE,
         FLOOD
     }
 
@@ -178,6 +179,11 @@ class TradeProperties {
                                 model.add(paid.to(), paid.amount());
                             });
                 case WAIT -> group.harness.advance(Duration.ofMinutes(1L + random.nextInt(130)));
+                case OUTAGE -> {
+                    long micros = MarketLimits.HOUR_MICROS << random.nextInt(12);
+                    model.outage(micros);
+                    group.harness.advanceTo(group.harness.agreedTimeMicros() + micros);
+                }
                 case FLOOD -> flood(actor, random.nextInt(8) == 0 ? GIFTS : SHOP);
                 case DELIVER, DECLINE, ACCEPT, DISPUTE, END_ESCROW -> {
                     if (!orders.isEmpty()) {
@@ -270,7 +276,8 @@ class TradeProperties {
         }
 
         private void onCase(Kind kind, CourtCase open, Random random) {
-            Client party = mostly(open.awaited().get(0), random);
+            Client party = mostly(
+                    open.awaited().stream().findFirst().orElse(open.matter().claimant()), random);
             switch (kind) {
                 case CONCEDE -> send(party, new Concede(open.number()));
                 case CONTEST -> send(party, new Contest(open.number(), Digest.ZERO, random.nextBoolean()));
@@ -281,7 +288,7 @@ class TradeProperties {
                             .ifPresent(done -> model.paidFee(
                                     open.request().orElseThrow(), open.number(), PartyMarket.ARBITERS.size()));
                 default -> {
-                    if (open.phase() == CourtCase.Phase.SEAL) {
+                    if (open.phase() == CourtCase.Phase.SEAL || open.phase() == CourtCase.Phase.WAITING) {
                         vote(open, pick(random, List.of(Panel.Vote.values())));
                     }
                 }

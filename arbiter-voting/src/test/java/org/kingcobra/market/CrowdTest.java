@@ -129,7 +129,7 @@ class CrowdTest {
         PurchaseOrder order = bench.haircut(1);
         ServiceRequest request = done(bench.trader(BELLA).request(order));
         done(bench.client(SALLY).submit(new ReplyToRequest(request.id(), 30, bytes("cut"))));
-        bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS);
+        bench.harness.runTo(START + MarketLimits.CLOSED_REQUEST_MICROS);
         Answer<ServiceRequest> old = bench.trader(BELLA).request(order).join();
         assertEquals(Statuses.of(MarketStatus.REQUEST_ID_TOO_OLD), old.status());
         MessageIds ids = new MessageIds(order.message().node(), Long.parseLong(old.explanation()), () -> 0);
@@ -152,15 +152,15 @@ class CrowdTest {
         done(bench.client(provider).submit(new RegisterOffer(HAIRCUT, "free-cuts", 0, 0, Optional.empty())));
         long boot = START / 1_000;
         for (int i = 1; i <= 10; i++) {
-            bench.harness.advanceTo(START + i);
+            bench.harness.runTo(START + i);
             closeForFree(provider, new MessageId(1, boot + i, 1));
         }
-        bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS + 2);
+        bench.harness.runTo(START + MarketLimits.CLOSED_REQUEST_MICROS + 2);
         Answer<ServiceRequest> refused = bench.trader(BELLA)
                 .request(free(provider, new MessageId(1, boot, 1)))
                 .join();
         assertEquals(Statuses.of(MarketStatus.REQUEST_ID_TOO_OLD), refused.status());
-        bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS + 10);
+        bench.harness.runTo(START + MarketLimits.CLOSED_REQUEST_MICROS + 10);
         MessageIds ids = new MessageIds(1, Long.parseLong(refused.explanation()), () -> boot);
         done(bench.trader(BELLA).request(free(provider, ids.next())));
     }

@@ -87,6 +87,7 @@ final class GoldenCommands {
         RequestId traded = new RequestId(MarketBench.BELLA.id(), MessageId.assigned(1));
         commands.put("pay-fee", NamedRequest.payloadOf(new Payments.PayFee(traded)));
         commands.put("settle-trade", NamedRequest.payloadOf(new Payments.SettleTrade(traded, /* toSeller= */ true)));
+        commands.put("split-trade", NamedRequest.payloadOf(new Payments.SplitTrade(traded, SELLER, 7)));
         commands.put(
                 "buy-on-terms",
                 NamedRequest.payloadOf(new MarketCommands.Buy(TYPE, 30, "short")

@@ -87,7 +87,7 @@ class QueueProperties {
                 case ACKNOWLEDGE -> acknowledge(queue, model, action);
                 case ADVANCE -> {
                     model.advance(action.number);
-                    bench.harness.advanceTo(model.now);
+                    bench.harness.runTo(model.now);
                 }
             }
         }

@@ -70,9 +70,9 @@ class RequestLifecycleTest {
         List<ServiceRequest> told = new ArrayList<>();
         bench.trader(BELLA).onReplies(told::add);
         ServiceRequest open = bench.published(1);
-        bench.harness.advanceTo(START + HOUR - 1);
+        bench.harness.runTo(START + HOUR - 1);
         assertEquals(RequestState.OPEN, bench.request(open.id()).state());
-        bench.harness.advanceTo(START + HOUR);
+        bench.harness.runTo(START + HOUR);
         assertEquals(Settlement.expired(START + HOUR), bench.request(open.id()).settlement());
         assertEquals(100, bench.balance(BELLA));
         assertEquals(0, bench.ledger().supply().escrowed());
@@ -84,7 +84,7 @@ class RequestLifecycleTest {
     @Tag("full")
     void anOverdueRequestTakesNoReplyAndIsRefundedByALaterAdvance() {
         List<ServiceRequest> open = manyPaidRequests();
-        bench.harness.advanceTo(START + HOUR);
+        bench.harness.runTo(START + HOUR);
         List<ServiceRequest> left =
                 open.stream().filter(one -> bench.request(one.id()).isOpen()).toList();
         assertTrue(left.size() > 1 && left.size() < open.size(), () -> left.size() + " are left");
@@ -95,7 +95,7 @@ class RequestLifecycleTest {
 
         int inOneAdvance = open.size() - left.size();
         for (int i = 1; i <= 1 + left.size() / inOneAdvance; i++) {
-            bench.harness.advanceTo(START + HOUR + i);
+            bench.harness.runTo(START + HOUR + i);
         }
         assertEquals(open.size(), bench.witness().ended(RequestState.EXPIRED).size());
         assertEquals(0, bench.ledger().supply().escrowed());
@@ -163,7 +163,7 @@ class RequestLifecycleTest {
         bench.refused(
                 MarketStatus.ALREADY_REPLIED,
                 () -> bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
-        bench.harness.advanceTo(START + HOUR);
+        bench.harness.runTo(START + HOUR);
         assertEquals(declined, bench.request(open.id()));
     }
 
@@ -252,9 +252,9 @@ class RequestLifecycleTest {
         PurchaseOrder order = bench.haircut(1);
         ServiceRequest open = done(bench.trader(BELLA).request(order));
         done(bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
-        bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS - 1);
+        bench.harness.runTo(START + MarketLimits.CLOSED_REQUEST_MICROS - 1);
         assertTrue(bench.market().request(open.id()).isPresent());
-        bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS);
+        bench.harness.runTo(START + MarketLimits.CLOSED_REQUEST_MICROS);
         assertEquals(Optional.empty(), bench.market().request(open.id()));
         bench.refused(MarketStatus.REQUEST_ID_TOO_OLD, () -> bench.trader(BELLA).request(order));
         bench.refused(MarketStatus.REQUEST_UNKNOWN, () -> bench.client(BELLA).submit(new LookUpRequest(open.id())));

@@ -88,7 +88,7 @@ class RequestProperties {
                 case REPLY -> pick(action).ifPresent(id -> reply(id, seller, action.number));
                 case ADVANCE -> {
                     now += HOUR / 20 * action.number;
-                    bench.harness.advanceTo(now);
+                    bench.harness.runTo(now);
                 }
                 case LEDGER_RELEASE ->
                     pick(action)

@@ -155,8 +155,8 @@ class RequestStatusTest {
         done(simon.submit(new ReplyToRequest(last.id(), 0, bytes("cut"))));
         done(bella.request(to(SIMON.id(), 0, 0, List.of())));
         bench.refused(MarketStatus.QUOTA_EXHAUSTED, () -> bella.request(to(SIMON.id(), 0, 0, List.of())));
-        bench.harness.advanceTo(START + HOUR);
-        bench.harness.advanceTo(START + HOUR + 1);
+        bench.harness.runTo(START + HOUR);
+        bench.harness.runTo(START + HOUR + 1);
         for (int i = 0; i < MarketLimits.OPEN_REQUESTS_PER_BUYER; i++) {
             done(bella.request(to(SIMON.id(), 0, 0, List.of())));
         }
@@ -205,7 +205,7 @@ class RequestStatusTest {
         bench.refused(
                 MarketStatus.ALREADY_REPLIED,
                 () -> sally.client().submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
-        bench.harness.advanceTo(START + HOUR);
+        bench.harness.runTo(START + HOUR);
         bench.refused(
                 MarketStatus.ALREADY_REPLIED,
                 () -> sally.client().submit(new ReplyToRequest(open.id(), 99, bytes("other"))));
@@ -214,7 +214,7 @@ class RequestStatusTest {
     @Test
     void aLateReplyIsRefusedAndPaysNothing() {
         ServiceRequest open = bench.published(1);
-        bench.harness.advanceTo(START + HOUR);
+        bench.harness.runTo(START + HOUR);
         bench.refused(
                 MarketStatus.DEADLINE_PASSED,
                 () -> sally.client().submit(new ReplyToRequest(open.id(), 99, bytes("cut"))));

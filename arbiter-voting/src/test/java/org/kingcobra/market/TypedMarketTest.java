@@ -172,7 +172,7 @@ class TypedMarketTest {
         done(bench.client(SALLY).submit(new ReplyToRequest(first, 30, bytes("junk"))));
         assertTrue(now(cheated).is(TypedMarket.Refusal.MALFORMED_GOODS));
         assertFalse(ignored.isDone());
-        bench.harness.advanceTo(START + HOUR);
+        bench.harness.runTo(START + HOUR);
         assertTrue(now(ignored).is(MarketStatus.DEADLINE_PASSED));
         assertEquals(70, bench.balance(BELLA));
     }

@@ -116,6 +116,11 @@ public interface Context {
         return false;
     }
 
+    /** Whether the group admits a key as a client, and has not suspended its party. */
+    default boolean isServed(ClientId key) {
+        return true;
+    }
+
     /** Whether a key has been one of the authority's, and is not now. */
     default boolean hasLeftAuthority(ClientId key) {
         return false;

@@ -33,12 +33,12 @@ public interface Service {
     default void onClockReading(Ordered reading, Context context) {}
 
     /**
-     * Handles the deadlines up to {@code cause.agreedTimeMicros()}. The work of all services runs in the order of its due times,
+     * Handles the deadlines up to {@code cause.agreedTimeMicros()}. A service's work runs in the order of its due times,
      * so this time can be earlier than agreed time, by {@link Context#latenessMicros}.
      *
-     * <p>It is called with the time of {@link #nextDueMicros} whenever no service has earlier work. Handle one deadline, or a
-     * bounded number, and count the work in the space's meter. Further calls follow while the clock reading has budget left.
-     * Each reading ends with a call for the time up to which all work is done.
+     * <p>It is called with the time of {@link #nextDueMicros} once that is due. Handle one deadline, or a
+     * bounded number, and count the work in the space's meter. Further calls follow while its share of the reading's budget lasts.
+     * Each reading ends with a call for the time up to which all its work is done.
      *
      * <p>Each call is atomic. If it throws, or a listener refuses one of its events, its changes are undone and
      * the failure is logged. Agreed time and the other services go on, and this one is called again at the next reading.
@@ -47,7 +47,7 @@ public interface Service {
 
     /**
      * The earliest agreed time at which {@link #onTime} has work, in microseconds since the epoch; {@link Long#MAX_VALUE}
-     * if it has none. All later work of the group waits for that work, so {@code onTime} must finish it in a bounded number of
+     * if it has none. All later work in its queue waits for that work, so {@code onTime} must finish it in a bounded number of
      * calls. From this time on, an idle group reads its clocks as often as a busy one. It is asked after each batch and each
      * piece of due work, so it must be one lookup, and change nothing.
      */

@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 47b8a5ee0ac2c11b151889752f4e0efbadff6eb42252feaf7fe47a7f5a8e4be0
+group: 8bee8b1c3c7475695c69984d5421b4f0df302a6e139b4300fbaa85fafa43ffb1
 replicas:
-  0: localhost:26501
+  0: localhost:18501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 3a341ebb2fecec731133d077127c13177a43aae3ce2306d36880d104de203e9d
-  authority: 168922afb31bbcfbeb8ebea9f3fabb80bff05561a8d3806567b45f25ba2c72c3
+  nonce: 65a5d0096903bcb1d8ac07aa6629b7177a43aae3ce2306d36880d104de203e9d
+  authority: 5a1d8eaf37884fd06a91fdbb2c5215342d2305a83a3cd9765c72b2e033fce110
   keys:
-    0: a1c9b9d11e133b9fd28954d20d20b5f59ca4eae95a52565a7168c112bccf6677
+    0: aff1a312c736dcaabf1b447be2ecf497c5460099d27a900b25601a5cd8c5157f
   parties: acme
   operators: acme
 rules:

@@ -1,23 +1,27 @@
 package org.kingcobra.mac;
 
-import com.google.common.math.LongMath;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.mac.CoinBook.Posting;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OpenedEscrow;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
+import org.kingcobra.mac.LedgerQueries.EscrowState;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.Payment.Kind;
 
 /**
@@ -25,13 +29,24 @@ import org.kingcobra.mac.Payment.Kind;
  *
  * <p>An escrow is an obligation, so nothing may prevent its settlement. It locks one coin of exactly its amount,
  * whichever coins the payer had. Its storage and the payee's account are charged when it opens, and no quota applies
- * afterwards. An escrow that is still open at its deadline is refunded.
+ * afterwards.
+ *
+ * <p>A service's escrow has no deadline, because a refund by the ledger would overrule a service that is only late. The
+ * authority refunds the escrows of a broken service. A client's own escrow is refunded at its deadline. No listener
+ * runs in a refund, so none can keep the money locked.
  *
  * <p>A client's escrow for itself reserves the coin for a {@link PaymentSlip}. Only a slip or the deadline ends it.
  */
 final class EscrowBook {
-    /** @param coin empty if the escrow holds no money */
-    private record Escrow(ClientId payer, ClientId payee, Optional<Coin> coin, String reference, TimerId deadline) {
+    /** This many of the costliest refunds fit the work limit. */
+    private static final int REFUNDS_PER_STEP = 16;
+
+    /**
+     * @param coin empty if the escrow holds no money
+     * @param deadline empty if a service holds the escrow
+     */
+    private record Escrow(
+            ClientId payer, ClientId payee, Optional<Coin> coin, String reference, Optional<Deadline> deadline) {
         long value() {
             return coin.map(Coin::value).orElse(0L);
         }
@@ -41,11 +56,10 @@ final class EscrowBook {
         }
     }
 
-    /** @param amount the value that was locked at first */
-    private record Deadline(EscrowId id, long amount) {}
+    private record Deadline(Instant time, TimerId timer) {}
 
-    /** Listeners hear of a refund at the deadline in a later step, so none of them can keep the money locked. */
-    private record RefundNotice(EscrowRefunded event) {}
+    /** The open escrows from one id up to another. As a timer, it refunds them. */
+    private record RefundRange(EscrowId first, EscrowId last) {}
 
     private final CoinBook coins;
     private final HopLog hops;
@@ -60,15 +74,12 @@ final class EscrowBook {
         this.configuration = configuration;
         escrows = service.map("escrows", EscrowId.class, Escrow.class);
         usedNumbers = service.map("escrows.numbers", EscrowId.class, Long.class);
-        service.timer(Deadline.class, this::expire);
-        service.timer(RefundNotice.class, (notice, call) -> call.broadcast(notice.event));
+        service.timer(RefundRange.class, this::refundStep);
     }
 
     /** The coin is always new, so a slip for a reservation that a recovery has lost can accuse nobody. */
     OpenedEscrow open(OpenEscrow open, Invocation call) {
         ClientId payer = call.client();
-        Duration timeout =
-                Duration.of(LongMath.saturatedSubtract(open.deadlineMicros(), call.nowMicros()), ChronoUnit.MICROS);
         EscrowId id = nextId(Ledger.TAG, call);
         Coin coin = coins.post(call, posting -> {
             Coin made = posting.exchange(
@@ -76,7 +87,14 @@ final class EscrowBook {
             posting.lock(made, id);
             return made;
         });
-        store(id, payer, new Money.Hold(open.payee(), open.amount(), timeout), Optional.of(coin), call);
+        Instant end = Instant.EPOCH.plus(open.deadlineMicros(), ChronoUnit.MICROS);
+        call.require(end.isAfter(hops.now(call)), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
+        configuration.requireTimeout(Duration.between(hops.now(call), end));
+        coins.open(open.payee(), call);
+        hops.withRoom(call, () -> {
+            Deadline deadline = new Deadline(end, call.at(end, new RefundRange(id, id)));
+            escrows.put(id, new Escrow(payer, open.payee(), Optional.of(coin), "", Optional.of(deadline)));
+        });
         return new OpenedEscrow(id, coin);
     }
 
@@ -90,7 +108,7 @@ final class EscrowBook {
 
     Money.Held hold(Money.HoldCoins hold, Invocation call) {
         List<Coin> taken = coins.spendable(call.client(), hold.coins());
-        return hold(call.client(), new Money.Hold(hold.payee(), Coin.valueOf(taken), hold.timeout()), taken, call);
+        return hold(call.client(), new Money.Hold(hold.payee(), Coin.valueOf(taken)), taken, call);
     }
 
     private Money.Held hold(ClientId payer, Money.Hold hold, List<Coin> taken, Invocation call) {
@@ -102,7 +120,11 @@ final class EscrowBook {
                     posting.lock(exact, id);
                     return exact;
                 }));
-        store(id, payer, hold, coin, call);
+        if (coin.isPresent()) {
+            coins.open(hold.payee(), call);
+        }
+        hops.withRoom(
+                call, () -> escrows.put(id, new Escrow(payer, hold.payee(), coin, hold.reference(), Optional.empty())));
         return new Money.Held(id, hold.amount());
     }
 
@@ -113,26 +135,14 @@ final class EscrowBook {
                 call.withoutQuota(() -> usedNumbers.update(new EscrowId(issuer, floor), floor, last -> last + 1)));
     }
 
-    private void store(EscrowId id, ClientId payer, Money.Hold hold, Optional<Coin> coin, Invocation call) {
-        call.require(TimeUnit.MICROSECONDS.convert(hold.timeout()) > 0, LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
-        configuration.requireTimeout(hold.timeout());
-        if (coin.isPresent()) {
-            coins.open(hold.payee(), call);
-        }
-        hops.withRoom(call, () -> {
-            TimerId deadline = call.at(call.now().plus(hold.timeout()), new Deadline(id, hold.amount()));
-            escrows.put(id, new Escrow(payer, hold.payee(), coin, hold.reference(), deadline));
-        });
-    }
-
     long release(Money.Release release, Invocation call) {
         EscrowId id = release.escrow();
         Escrow escrow = escrows.require(id, LedgerStatus.ESCROW_UNKNOWN);
         if (!isIssuer(id, call)) {
             requireClient(id, escrow, escrow.payer, LedgerStatus.NOT_THE_PAYER, call);
+            call.require(!hasExpired(escrow, call), LedgerStatus.DEADLINE_PASSED);
             call.broadcast(new EscrowReleased(id, escrow.payer, escrow.payee, escrow.value()));
         }
-        requireInTime(escrow, call);
         return coins.post(call, posting -> {
             close(id, posting, call);
             escrow.coin.ifPresent(coin -> posting.handOver(escrow.orderTo(escrow.payee), List.of(coin)));
@@ -144,7 +154,6 @@ final class EscrowBook {
         EscrowId id = part.escrow();
         Escrow escrow = escrows.require(id, LedgerStatus.ESCROW_UNKNOWN);
         call.require(isIssuer(id, call), LedgerStatus.HELD_BY_A_SERVICE);
-        requireInTime(escrow, call);
         call.require(part.amount() >= 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
         call.require(
                 part.amount() <= escrow.value(),
@@ -163,29 +172,56 @@ final class EscrowBook {
         });
     }
 
-    /** The payer cannot refund even after the deadline, because it could overtake an overdue timer that releases. */
+    /** After the deadline, the payer need not wait for a timer that is behind other due work. */
     long refund(Money.Refund refund, Invocation call) {
         EscrowId id = refund.escrow();
         if (isIssuer(id, call) && !escrows.contains(id) && hasExisted(id)) {
             return 0;
         }
         Escrow escrow = escrows.require(id, LedgerStatus.ESCROW_UNKNOWN);
-        if (!isIssuer(id, call)) {
+        boolean isReclaimed = escrow.payer.equals(call.client()) && hasExpired(escrow, call);
+        if (!isIssuer(id, call) && !isReclaimed) {
             requireClient(id, escrow, escrow.payee, LedgerStatus.NOT_THE_PAYEE, call);
-            call.broadcast(new EscrowRefunded(id, escrow.payer, escrow.payee, escrow.value(), /* atDeadline= */ false));
         }
         return coins.post(call, posting -> close(id, posting, call)).value();
     }
 
-    /** An escrow that was paid out in parts has nothing to refund, so it ends without a notice. */
-    private void expire(Deadline due, Invocation call) {
-        Escrow escrow = coins.post(call, posting -> close(due.id, posting, call));
-        if (escrow.value() > 0 || due.amount == 0) {
-            call.at(
-                    call.now(),
-                    new RefundNotice(new EscrowRefunded(
-                            due.id, escrow.payer, escrow.payee, escrow.value(), /* atDeadline= */ true)));
+    /** The range ends at an existing escrow, so its later steps spare those that the service opens meanwhile. */
+    void refundAll(RefundEscrows order, Invocation call) {
+        call.require(order.serviceTag() != Ledger.TAG, LedgerStatus.NOT_THE_PAYEE);
+        EscrowId first = new EscrowId(order.serviceTag(), order.first());
+        EscrowId last = escrows.upTo(new EscrowId(order.serviceTag(), order.last()))
+                .last()
+                .map(Map.Entry::getKey)
+                .filter(id -> id.compareTo(first) >= 0)
+                .orElseThrow(() -> new RefusedException(LedgerStatus.ESCROW_UNKNOWN));
+        refundStep(new RefundRange(first, last), call);
+    }
+
+    private void refundStep(RefundRange range, Invocation call) {
+        MapRange<EscrowId, Escrow> open = escrows.from(range.first).upTo(range.last);
+        for (EscrowId id : open.keys().limit(REFUNDS_PER_STEP).toList()) {
+            coins.post(call, posting -> close(id, posting, call));
         }
+        if (!open.isEmpty()) {
+            call.withoutQuota(() -> call.after(Duration.ZERO, range));
+        }
+    }
+
+    List<EscrowState> page(EscrowsOf query) {
+        return escrows.withPrefix(query.serviceTag())
+                .after(new EscrowId(query.serviceTag(), query.after()))
+                .entries()
+                .limit(LedgerQueries.PAGE_PAYMENTS)
+                .map(entry -> {
+                    Escrow escrow = entry.getValue();
+                    return new EscrowState(entry.getKey(), escrow.payer, escrow.payee, escrow.value());
+                })
+                .toList();
+    }
+
+    boolean isOpen(EscrowId id) {
+        return escrows.contains(id);
     }
 
     /** Unlocks a coin if it is reserved for a slip, and returns whether it was. */
@@ -199,7 +235,7 @@ final class EscrowBook {
 
     private Escrow close(EscrowId id, Posting posting, Invocation call) {
         Escrow escrow = escrows.remove(id).orElseThrow();
-        call.cancel(escrow.deadline);
+        escrow.deadline.map(Deadline::timer).ifPresent(call::cancel);
         escrow.coin.ifPresent(posting::unlock);
         return escrow;
     }
@@ -213,8 +249,9 @@ final class EscrowBook {
                 .isPresent();
     }
 
-    private static void requireInTime(Escrow escrow, Invocation call) {
-        call.require(call.nowMicros() < escrow.deadline.dueMicros(), LedgerStatus.DEADLINE_PASSED);
+    /** This uses the present, so a late timer of another service cannot race with the ledger's own timer. */
+    private boolean hasExpired(Escrow escrow, Invocation call) {
+        return escrow.deadline.filter(end -> !end.time.isAfter(hops.now(call))).isPresent();
     }
 
     private static void requireClient(

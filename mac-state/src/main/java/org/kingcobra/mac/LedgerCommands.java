@@ -100,6 +100,20 @@ public final class LedgerCommands {
     public record OpenedEscrow(EscrowId escrow, Coin coin) {}
 
     /**
+     * Returns the money in a broken service's escrows to their payers. Only the mint may, which in a deployed group is
+     * the authority. {@link LedgerQueries.EscrowsOf} lists the escrows.
+     *
+     * <p>The command covers the escrows of the range that are open when it executes, and is refused if there is none. It
+     * refunds the first few at once, and the others in steps of due work. The service is not notified.
+     *
+     * @param serviceTag the numeric id (tag) of the service. The ledger's own tag is refused
+     * @param first the lowest {@link EscrowId#number} to refund
+     * @param last the highest number to refund
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record RefundEscrows(int serviceTag, long first, long last) implements Command<Done> {}
+
+    /**
      * Takes coins out of circulation permanently, all or none. They are reaped in the same command.
      *
      * @param coins 1 to {@value Ledger#COINS_MAX} of the client's coins

@@ -19,11 +19,4 @@ public final class LedgerEvents {
 
     /** Coins in escrow went to the payee, by the payer's own command. */
     public record EscrowReleased(EscrowId id, ClientId payer, ClientId payee, long value) {}
-
-    /**
-     * Coins in escrow went back to the payer, by the payee's own command or at the deadline.
-     *
-     * @param atDeadline whether the deadline caused the refund
-     */
-    public record EscrowRefunded(EscrowId id, ClientId payer, ClientId payee, long value, boolean atDeadline) {}
 }

@@ -16,7 +16,7 @@ public final class LedgerQueries {
     /** The most coins or participants in one query. */
     public static final int ASKED_MAX = 1_024;
 
-    /** The most payments in one answer. */
+    /** The most payments or escrows in one answer. */
     @API(status = API.Status.EXPERIMENTAL)
     public static final int PAGE_PAYMENTS = 50;
 
@@ -166,6 +166,26 @@ public final class LedgerQueries {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record HoldingsOf(ClientId holder) implements Query<List<Coin>> {}
+
+    /**
+     * Asks for the next {@value #PAGE_PAYMENTS} open escrows of a service, oldest first.
+     *
+     * @param serviceTag the numeric id (tag) of the service, or the ledger's tag for the clients' own escrows
+     * @param after 0, or the number of the last escrow of the previous page
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record EscrowsOf(int serviceTag, long after) implements Query<List<EscrowState>> {}
+
+    /**
+     * An open escrow.
+     *
+     * @param id the escrow's id
+     * @param payer the key that receives the money on a refund
+     * @param payee the key that receives the money on release
+     * @param value the amount that is still locked
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record EscrowState(EscrowId id, ClientId payer, ClientId payee, long value) {}
 
     /** Asks for the totals of the {@link Supply}. */
     public record TotalSupply() implements Query<Supply> {}

@@ -14,12 +14,14 @@ import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
@@ -79,6 +81,7 @@ public final class LedgerService implements StakeRegistry {
         ofMint.command(
                 MintAmount.class, (mint, call) -> minting.mint(new Mint(mint.amount(), 1, mint.receiver()), call));
         ofMint.action(Money.Grant.class, payments::grant);
+        ofMint.action(RefundEscrows.class, escrows::refundAll);
 
         service.command(Money.Pay.class, (pay, call) -> payments.pay(call.client(), pay, call));
         service.command(Transfer.class, payments::transfer);
@@ -132,6 +135,7 @@ public final class LedgerService implements StakeRegistry {
         service.query(
                 HoldersOf.class,
                 query -> query.coins().stream().map(coins::state).toList());
+        service.query(EscrowsOf.class, escrows::page);
         service.query(TrailOf.class, this::trailOf);
         service.query(
                 HopsAfter.class,
@@ -163,6 +167,11 @@ public final class LedgerService implements StakeRegistry {
     /** The holder of a coin, or empty if the coin does not exist. A coin in escrow still belongs to its payer. */
     public Optional<ClientId> owner(CoinId coin) {
         return coins.find(coin).map(CoinBook.Holding::holder);
+    }
+
+    /** Whether an escrow is open. A service's escrow closes without that service only by {@link RefundEscrows}. */
+    public boolean isOpen(EscrowId escrow) {
+        return escrows.isOpen(escrow);
     }
 
     /** A key's free coins, ascending by value. */

@@ -39,7 +39,6 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
@@ -202,11 +201,8 @@ final class Cast {
             work = service.space().work();
             service.action(Run.class, (run, call) -> scripts.get(run.script()).accept(call));
             service.timer(Run.class, (run, call) -> scripts.get(run.script()).accept(call));
-            for (Class<?> type : List.of(
-                    DoubleSpendAttempted.class,
-                    EscrowReleased.class,
-                    EscrowRefunded.class,
-                    JointTransaction.Committed.class)) {
+            for (Class<?> type :
+                    List.of(DoubleSpendAttempted.class, EscrowReleased.class, JointTransaction.Committed.class)) {
                 service.on(type, (event, call) -> listener.accept(event));
             }
         }

@@ -31,8 +31,10 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
@@ -51,6 +53,8 @@ class DecoderProperties {
             new OpenEscrow(BOB.id(), 3, DEADLINE),
             new Release(new EscrowId(Ledger.TAG, 1)),
             new Refund(new EscrowId(Ledger.TAG, 1)),
+            new RefundEscrows(Cast.SHOP, 1, 2),
+            new EscrowsOf(Ledger.TAG, 1),
             new Retire(List.of(new CoinId(1))),
             new OutcomeOf(terms(paying(BOB, spend(3, 0, ALICE), 100), issuing(TEA, BOB, "", 1))),
             new Redeem(PaymentSlip.sign(ServiceHarness.groupId(), BOB, spend(3, 0, ALICE), DEADLINE)),

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
-import static org.kingcobra.mac.Cast.HOUR;
 import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.proven;
 import static org.kingcobra.mac.Cast.spend;
@@ -179,7 +178,7 @@ class DoubleSpendTest {
 
     @Test
     void aSlipCannotTakeACoinOutOfAnotherEscrow() {
-        cast.viaShop(ALICE, new Hold(ALICE.id(), 10, HOUR));
+        cast.viaShop(ALICE, new Hold(ALICE.id(), 10));
         cast.refused(LedgerStatus.COIN_IN_ESCROW, CAROL, REDEEM);
         Coin forBob = cast.done(ALICE, new OpenEscrow(BOB.id(), 10, DEADLINE)).coin();
         cast.refused(LedgerStatus.COIN_IN_ESCROW, CAROL, redeem(ALICE, forBob.to(CAROL.id())));

@@ -6,27 +6,27 @@ import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.CONFIGURATION;
 import static org.kingcobra.mac.Cast.HOUR;
+import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.SHOP;
 import static org.kingcobra.mac.Cast.transfer;
 import static org.kingcobra.mac.Trades.DEADLINE;
 
+import com.google.common.collect.Lists;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.mac.Cast.Run;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OpenedEscrow;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.EscrowState;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.Money.Hold;
 import org.kingcobra.mac.Money.HoldCoins;
@@ -39,7 +39,7 @@ class EscrowTest {
     private final Cast cast = Cast.withThreeCoins();
 
     private EscrowId held() {
-        return cast.viaShop(BOB, new Hold(CAROL.id(), 37, HOUR, "tea")).escrow();
+        return cast.viaShop(BOB, new Hold(CAROL.id(), 37, "tea")).escrow();
     }
 
     private OpenedEscrow opened() {
@@ -53,7 +53,7 @@ class EscrowTest {
         assertEquals(100, cast.ledger().stake(BOB.id()));
         cast.refused(LedgerStatus.COIN_IN_ESCROW, BOB, transfer(coin.to(ALICE.id())));
         cast.refused(LedgerStatus.COIN_IN_ESCROW, BOB, new Retire(List.of(coin.id())));
-        cast.refusedViaShop(LedgerStatus.COIN_IN_ESCROW, BOB, new HoldCoins(ALICE.id(), List.of(coin.id()), HOUR));
+        cast.refusedViaShop(LedgerStatus.COIN_IN_ESCROW, BOB, new HoldCoins(ALICE.id(), List.of(coin.id())));
         cast.refused(LedgerStatus.INSUFFICIENT_FUNDS, BOB, new Pay(ALICE.id(), 64));
     }
 
@@ -76,20 +76,30 @@ class EscrowTest {
         assertEquals(37, cast.done(CAROL, new Refund(id)));
         cast.assertBalances(20, 100, 0);
         assertEquals(1, cast.call(BOB, new StatementOf(BOB.id(), 0)).lineCount());
-        assertEquals(List.of(new EscrowRefunded(id, BOB.id(), CAROL.id(), 37, false)), cast.heard);
     }
 
     @Test
-    void theDeadlineRefundsWhatIsLeft() {
-        EscrowId id = held();
-        cast.viaShop(BOB, new ReleasePart(id, CAROL.id(), 7));
-        cast.harness.advance(HOUR.minusNanos(1_000));
-        cast.assertBalances(20, 63, 7);
-        cast.harness.advance(Duration.ofNanos(1_000));
-        cast.assertBalances(20, 93, 7);
-        cast.refusedViaShop(LedgerStatus.ESCROW_UNKNOWN, BOB, new Release(id));
+    void theDeadlineRefundsAClientsEscrow() {
+        EscrowId id = opened().escrow();
+        cast.harness.advanceTo(DEADLINE - 1);
+        cast.assertBalances(20, 63, 0);
+        cast.harness.advanceTo(DEADLINE);
+        cast.assertBalances(20, 100, 0);
+        cast.refused(LedgerStatus.ESCROW_UNKNOWN, BOB, new Release(id));
+    }
+
+    @Test
+    void aBacklogNeitherKeepsAnExpiredEscrowLockedNorExtendsIt() {
+        EscrowId id = opened().escrow();
+        Run backlog = cast.script(call -> cast.work.count(EnvelopeWork.CLIENT_STEPS_MAX));
+        cast.repeat(ALICE, 3, (call, i) -> call.inQueueOf(Ledger.NAME).at(call.now(), backlog));
+        cast.harness.advanceTo(DEADLINE);
+
+        cast.refused(LedgerStatus.DEADLINE_PASSED, BOB, new Release(id));
+        cast.refused(LedgerStatus.NOT_THE_PAYEE, ALICE, new Refund(id));
+        assertEquals(37, cast.done(BOB, new Refund(id)));
         cast.harness.advance(HOUR);
-        assertEquals(List.of(new EscrowRefunded(id, BOB.id(), CAROL.id(), 30, true)), cast.heard);
+        cast.assertBalances(20, 100, 0);
     }
 
     @Test
@@ -98,13 +108,16 @@ class EscrowTest {
         cast.refused(LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE, BOB, new OpenEscrow(CAROL.id(), 1, DEADLINE));
         cast.refused(LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE, BOB, new OpenEscrow(CAROL.id(), 1, Long.MIN_VALUE));
         cast.refused(LedgerStatus.DEADLINE_TOO_FAR, BOB, new OpenEscrow(CAROL.id(), 1, Long.MAX_VALUE));
-        cast.viaShop(BOB, new Hold(CAROL.id(), 1, CONFIGURATION.timeoutMax()));
+        long latest = DEADLINE + CONFIGURATION.timeoutMax().toNanos() / 1_000;
+        cast.done(BOB, new OpenEscrow(CAROL.id(), 1, latest));
     }
 
     @Test
     void onlyTheServiceClosesItsEscrow() {
         EscrowId id = held();
+        cast.harness.advance(Duration.ofDays(3_650));
         cast.refused(LedgerStatus.HELD_BY_A_SERVICE, BOB, new Release(id));
+        cast.refused(LedgerStatus.HELD_BY_A_SERVICE, BOB, new Refund(id));
         cast.refused(LedgerStatus.HELD_BY_A_SERVICE, CAROL, new Refund(id));
         assertEquals(37, cast.viaShop(ALICE, new Release(id)));
         cast.assertBalances(20, 63, 37);
@@ -134,50 +147,55 @@ class EscrowTest {
 
     @Test
     void aHoldOfZeroNeedsNoMoneyAndEndsInEachWay() {
-        Hold nothing = new Hold(BOB.id(), 0, HOUR);
+        Hold nothing = new Hold(BOB.id(), 0);
         assertEquals(
                 0, cast.viaShop(CAROL, new Release(cast.viaShop(CAROL, nothing).escrow())));
         assertEquals(
                 0, cast.viaShop(CAROL, new Refund(cast.viaShop(CAROL, nothing).escrow())));
         EscrowId id = cast.viaShop(CAROL, nothing).escrow();
-        cast.harness.advance(HOUR.plus(HOUR));
-        assertEquals(List.of(new EscrowRefunded(id, CAROL.id(), BOB.id(), 0, true)), cast.heard);
+        cast.done(MINT, new RefundEscrows(SHOP, id.number(), id.number()));
+        assertEquals(List.of(), cast.call(BOB, new EscrowsOf(SHOP, 0)));
         assertEquals(List.of(), cast.ledger().hopsAfter(2));
     }
 
     @Test
-    void afterAnOutageNobodyOvertakesATimerThatReleasesInTime() {
+    void theMintRefundsTheRestOfAnEscrowAndTheServiceCannotPayItAgain() {
         EscrowId id = held();
-        Run backlog = cast.script(call -> cast.work.count(EnvelopeWork.CLIENT_STEPS_MAX));
-        Run release = cast.script(call -> call.call(new Release(id)));
-        cast.done(BOB, cast.script(call -> {
-            call.after(Duration.ofMinutes(10), backlog);
-            call.after(Duration.ofMinutes(30), release);
-        }));
-        cast.harness.advanceTo(Instant.EPOCH.plus(HOUR));
+        cast.viaShop(BOB, new ReleasePart(id, CAROL.id(), 7));
+        assertEquals(List.of(new EscrowState(id, BOB.id(), CAROL.id(), 30)), cast.call(ALICE, new EscrowsOf(SHOP, 0)));
+        cast.refused(LedgerStatus.NOT_THE_MINT, BOB, new RefundEscrows(SHOP, 1, 1));
+        cast.done(MINT, new RefundEscrows(SHOP, 1, 1));
 
-        cast.refused(LedgerStatus.HELD_BY_A_SERVICE, BOB, new Refund(id));
-        cast.refusedViaShop(LedgerStatus.DEADLINE_PASSED, BOB, new Release(id));
-        cast.refusedViaShop(LedgerStatus.DEADLINE_PASSED, BOB, new ReleasePart(id, BOB.id(), 1));
-        cast.harness.advance(Duration.ofSeconds(1));
-        cast.assertBalances(20, 63, 37);
+        cast.refusedViaShop(LedgerStatus.ESCROW_UNKNOWN, BOB, new Release(id));
+        cast.refusedViaShop(LedgerStatus.ESCROW_UNKNOWN, BOB, new ReleasePart(id, CAROL.id(), 1));
+        assertEquals(0, cast.viaShop(BOB, new Refund(id)));
+        cast.assertBalances(20, 93, 7);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"refuses", "throws", "runs out of work"})
-    void aFailingRefundListenerKeepsNoMoneyLocked(String failure) {
-        cast.listener = event -> {
-            cast.heard.add(event);
-            switch (failure) {
-                case "refuses" -> throw new RefusedException(Cast.Refusal.CHANGED_ITS_MIND);
-                case "throws" -> throw new IllegalStateException("a bug in the shop");
-                default -> cast.work.spend(EnvelopeWork.CLIENT_STEPS_MAX + 1);
-            }
-        };
+    @Test
+    void theMintCanRefundNeitherAClientsEscrowNorAnEmptyRange() {
+        opened();
         held();
-        cast.viaShop(ALICE, new Hold(CAROL.id(), 5, HOUR.plusSeconds(1)));
-        cast.harness.expectingFailures().advance(HOUR.plusSeconds(3));
-        cast.assertBalances(20, 100, 0);
-        assertEquals(2, cast.heard.stream().distinct().count());
+        cast.refused(LedgerStatus.NOT_THE_PAYEE, MINT, new RefundEscrows(Ledger.TAG, 1, 1));
+        cast.refused(LedgerStatus.ESCROW_UNKNOWN, MINT, new RefundEscrows(SHOP + 1, 1, 1));
+        cast.refused(LedgerStatus.ESCROW_UNKNOWN, MINT, new RefundEscrows(SHOP, 2, 1));
+    }
+
+    @Test
+    void aLongRefundContinuesInStepsWithoutStorageAndSparesLaterEscrows() {
+        Hold cent = new Hold(CAROL.id(), 1);
+        cast.repeat(BOB, 60, (call, i) -> call.call(cent));
+        assertEquals(50, cast.call(BOB, new EscrowsOf(SHOP, 0)).size());
+        assertEquals(10, cast.call(BOB, new EscrowsOf(SHOP, 50)).size());
+        cast.storage().limitTo(1);
+        cast.done(MINT, new RefundEscrows(SHOP, 2, Long.MAX_VALUE));
+        cast.assertBalances(20, 40 + 16, 0);
+
+        cast.done(BOB, cast.script(call -> call.withoutQuota(() -> call.call(cent))));
+        cast.harness.advance(Duration.ofSeconds(1));
+        assertEquals(
+                List.of(new EscrowId(SHOP, 1), new EscrowId(SHOP, 61)),
+                Lists.transform(cast.call(BOB, new EscrowsOf(SHOP, 0)), EscrowState::id));
+        cast.assertBalances(20, 98, 0);
     }
 }

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.Money.Grant;
 import org.kingcobra.mac.Money.Hold;
 import org.kingcobra.mac.Money.Pay;
@@ -71,11 +72,12 @@ class LargeLedgerTest {
     private void holdAtOnce(int holds) {
         cast.fund(ALICE, holds);
         cast.fund(BOB, 30_000);
-        cast.repeat(ALICE, holds, (call, i) -> call.call(new Hold(CAROL.id(), 1, HOUR)));
-        cast.viaShop(BOB, new Hold(CAROL.id(), 10, HOUR));
+        cast.repeat(ALICE, holds, (call, i) -> call.call(new Hold(CAROL.id(), 1)));
+        cast.viaShop(BOB, new Hold(CAROL.id(), 10));
         cast.assertBalances(0, 29_990, 0);
 
         cast.repeat(CAROL, holds / 2, (call, i) -> call.call(new Release(new EscrowId(SHOP, 2L * i + 1))));
+        cast.done(MINT, new RefundEscrows(SHOP, 1, Long.MAX_VALUE));
         cast.harness.advance(HOUR.plus(HOUR));
         cast.assertBalances(holds / 2, 30_000, holds / 2);
     }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
-import static org.kingcobra.mac.Cast.HOUR;
 import static org.kingcobra.mac.Cast.MINT;
 
 import com.google.common.collect.Lists;
@@ -72,7 +71,7 @@ class MacClientTest {
                         EventFollower.of(alice.client(), Ledger.NAME, Received.subject(BOB.id()), Received.class)) {
             first.seekToOldest();
             restarted.seek(first.next().position());
-            cast.viaShop(BOB, new Hold(CAROL.id(), 1, HOUR)); // Change is no income.
+            cast.viaShop(BOB, new Hold(CAROL.id(), 1)); // Change is no income.
             Payment missed = cast.done(ALICE, new Pay(BOB.id(), 2));
             assertEquals(
                     List.of(missed),

@@ -112,7 +112,7 @@ class MintTest {
         rich.done(ALICE, new Pay(ALICE.id(), Long.MAX_VALUE - 1));
         rich.viaShop(
                 ALICE,
-                new Release(rich.viaShop(ALICE, new Hold(Money.account(SHOP), Long.MAX_VALUE, HOUR))
+                new Release(rich.viaShop(ALICE, new Hold(Money.account(SHOP), Long.MAX_VALUE))
                         .escrow()));
         rich.viaShop(ALICE, new Burn(Long.MAX_VALUE));
         rich.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new MintAmount(1, ALICE.id()));
@@ -144,7 +144,7 @@ class MintTest {
 
     @Test
     void aRecoveryReusesNoNumberThatTheLostBatchesGaveOut() throws MalformedStateException {
-        Hold hold = new Hold(CAROL.id(), 10, HOUR);
+        Hold hold = new Hold(CAROL.id(), 10);
         EscrowId kept = cast.viaShop(ALICE, hold).escrow();
         BatchExecutor old = cast.harness.unwrap(BatchExecutor.class);
         Cast next = new Cast(CONFIGURATION);

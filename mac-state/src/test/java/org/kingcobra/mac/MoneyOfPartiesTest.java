@@ -7,14 +7,17 @@ import static org.kingcobra.mac.Cast.spend;
 import static org.kingcobra.mac.Cast.transfer;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
@@ -30,6 +33,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 
 /** Coins survive a change of keys, and no rival or service takes them. */
 class MoneyOfPartiesTest {
@@ -37,6 +41,8 @@ class MoneyOfPartiesTest {
     private static final Identity CLERK = ServiceHarness.identity("clerk");
 
     record Take(ClientId from) implements Command<Payment> {}
+
+    record Lock() implements Command<Money.Held> {}
 
     private final ServiceHarness group = ServiceHarness.ofParties(
             List.of("acme", "bolt", "cedar"),
@@ -46,6 +52,7 @@ class MoneyOfPartiesTest {
                 service.command(
                         Take.class,
                         (take, call) -> call.call(new Money.PayFor(take.from(), new Money.Pay(call.client(), 10))));
+                service.command(Lock.class, (lock, call) -> call.call(new Money.Hold(CLERK.id(), 1)));
                 return service;
             }));
     private final Client bolt = group.client("bolt");
@@ -72,7 +79,7 @@ class MoneyOfPartiesTest {
         return bolt.execute(AuthorityCommands.TAG, approval);
     }
 
-    private static void assertRefused(LedgerStatus expected, Client sender, Command<?> command) {
+    private static void assertRefused(Enum<?> expected, Client sender, Command<?> command) {
         assertEquals(expected, sender.submit(command).join().status());
     }
 
@@ -118,6 +125,16 @@ class MoneyOfPartiesTest {
         assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, new Money.Pay(cedar.id(), 10));
         decide(new Money.Collect(CLERK.id())).orThrow();
         assertEquals(30, group.service(LedgerService.class).balance(ClientId.AUTHORITY));
+    }
+
+    @Test
+    void thePartiesRefundAnyNumberOfEscrowsWithOneDecision() {
+        IntStream.range(0, 30).forEach(i -> bolt.call(new Lock()));
+        RefundEscrows all = new RefundEscrows(TAG, 1, 30);
+        assertRefused(CoreStatus.NOT_THE_AUTHORITY, group.client(CLERK), all);
+        decide(all).orThrow();
+        group.advance(Duration.ofSeconds(1));
+        assertEquals(30, group.service(LedgerService.class).balance(bolt.id()));
     }
 
     @Test

@@ -7,7 +7,6 @@ import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.CONFIGURATION;
-import static org.kingcobra.mac.Cast.HOUR;
 import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.SHOP;
 import static org.kingcobra.mac.Cast.key;
@@ -73,7 +72,7 @@ class MoneyTest {
         assertEquals(amount, cast.done(CAROL, new Pay(TILL, amount)).amount());
         assertEquals(amount, cast.viaShop(BOB, new Burn(amount)).amount());
         cast.done(MINT, new Mint(3, Ledger.COINS_MAX, MINT.id()));
-        EscrowId escrow = cast.viaShop(MINT, new Hold(key(0), amount, HOUR)).escrow();
+        EscrowId escrow = cast.viaShop(MINT, new Hold(key(0), amount)).escrow();
         assertEquals(amount, cast.viaShop(BOB, new Release(escrow)));
 
         List.of(CAROL.id(), TILL, MINT.id())
@@ -86,12 +85,12 @@ class MoneyTest {
     void anUnfundedOrNegativeAmountMovesNothing(long amount, LedgerStatus reason) {
         cast.done(BOB, new Pay(TILL, 20));
         requestsFor(amount).forEach(request -> cast.refusedViaShop(reason, ALICE, request));
-        cast.refusedViaShop(reason, ALICE, new Hold(CAROL.id(), amount, HOUR));
+        cast.refusedViaShop(reason, ALICE, new Hold(CAROL.id(), amount));
         cast.refused(reason, ALICE, new OpenEscrow(CAROL.id(), amount, 1));
     }
 
     private List<Command<Payment>> requestsFor(long amount) {
-        EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 20, HOUR)).escrow();
+        EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 20)).escrow();
         Pay pay = new Pay(CAROL.id(), amount);
         return List.of(
                 pay,
@@ -141,7 +140,7 @@ class MoneyTest {
         for (int i = 0; i < 125; i++) {
             cast.call(MINT, new Mint(1, 32, CAROL.id()));
         }
-        EscrowId escrow = cast.viaShop(CAROL, new Hold(BOB.id(), 4_000, HOUR)).escrow();
+        EscrowId escrow = cast.viaShop(CAROL, new Hold(BOB.id(), 4_000)).escrow();
         assertEquals(4_000, cast.viaShop(BOB, new Release(escrow)));
         cast.assertBalances(20, 4_100, 0);
     }
@@ -150,10 +149,9 @@ class MoneyTest {
     void namedCoinsArePaidAndHeldAllOrNone() {
         List<CoinId> mixed = List.of(new CoinId(1), new CoinId(3));
         cast.refusedViaShop(LedgerStatus.NOT_THE_OWNER, ALICE, new PayCoins(CAROL.id(), mixed));
-        cast.refusedViaShop(LedgerStatus.NOT_THE_OWNER, ALICE, new HoldCoins(CAROL.id(), mixed, HOUR));
+        cast.refusedViaShop(LedgerStatus.NOT_THE_OWNER, ALICE, new HoldCoins(CAROL.id(), mixed));
         assertEquals(100, cast.viaShop(BOB, new PayCoins(ALICE.id(), List.of(new CoinId(3)))));
-        assertEquals(
-                110, cast.viaShop(ALICE, new HoldCoins(CAROL.id(), mixed, HOUR)).value());
+        assertEquals(110, cast.viaShop(ALICE, new HoldCoins(CAROL.id(), mixed)).value());
         cast.assertBalances(10, 0, 0);
     }
 
@@ -169,14 +167,14 @@ class MoneyTest {
     void aRefusalThatTheServiceCatchesLocksNothing() {
         cast.done(
                 BOB,
-                cast.script(call -> assertThrows(
-                        RefusedException.class, () -> call.call(new Hold(CAROL.id(), 37, Duration.ZERO)))));
+                cast.script(call ->
+                        assertThrows(RefusedException.class, () -> call.call(new OpenEscrow(CAROL.id(), 37, 0)))));
         cast.assertBalances(20, 100, 0);
     }
 
     @Test
     void aClientCannotActAsAServiceEvenThroughARelay() {
-        Hold hold = new Hold(BOB.id(), 1, HOUR);
+        Hold hold = new Hold(BOB.id(), 1);
         for (Command<?> command : List.<Command<?>>of(
                 hold,
                 new HoldFor(ALICE.id(), hold),

@@ -16,12 +16,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
-import org.kingcobra.mac.Money.Hold;
 import org.kingcobra.mac.Money.Pay;
 
 /** Compares the answers with the list of all payments, while the retention and the quota remove some. */
@@ -35,7 +35,7 @@ class StatementProperties {
         cast.storage().limitTo(30_000 + random.nextInt(40_000));
         TRADERS.forEach(trader -> cast.fund(trader, 10_000));
         List<Payment> all = new ArrayList<>(Lists.transform(cast.ledger().hopsAfter(0), Hop::payment));
-        cast.viaShop(ALICE, new Hold(BOB.id(), 77, Duration.ofSeconds(10)));
+        cast.done(ALICE, new OpenEscrow(BOB.id(), 77, 10_000_000));
         for (int second = 1; second <= 20; second++) {
             for (int left = random.nextInt(7); left > 0; left--) {
                 Pay pay = new Pay(TRADERS.get(random.nextInt(5)).id(), 1 + random.nextInt(50));

@@ -8,6 +8,7 @@ import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.CONFIGURATION;
 import static org.kingcobra.mac.Cast.HOUR;
+import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.SHOP;
 import static org.kingcobra.mac.Cast.key;
 import static org.kingcobra.mac.Cast.transfer;
@@ -36,6 +37,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
@@ -77,7 +79,7 @@ class StorageTest {
 
     @Test
     void aFullQuotaRefusesNoPaymentToAnExistingAccountNoReleaseAndNoRefund() {
-        cast.repeat(BOB, 3, (call, i) -> call.call(new Hold(CAROL.id(), 100, HOUR)));
+        cast.repeat(BOB, 3, (call, i) -> call.call(new Hold(CAROL.id(), 100)));
         int accounts = fillQuota(i -> new Pay(key(i), 1));
         cast.storage().limitTo(1);
 
@@ -86,7 +88,7 @@ class StorageTest {
         cast.viaShop(BOB, new ReleasePart(new EscrowId(SHOP, 1), key(-1), 1));
         assertEquals(99, cast.viaShop(BOB, new Release(new EscrowId(SHOP, 1))));
         assertEquals(100, cast.viaShop(BOB, new Refund(new EscrowId(SHOP, 2))));
-        cast.harness.advance(HOUR);
+        cast.done(MINT, new RefundEscrows(SHOP, 3, 3));
         cast.assertBalances(10_007, 10_000 - 107 - accounts, 99);
     }
 
@@ -99,13 +101,13 @@ class StorageTest {
             return switch (entries) {
                 case "accounts" -> new Pay(key(i), 1);
                 case "escrows" -> new OpenEscrow(ALICE.id(), 1, DEADLINE);
-                case "empty holds" -> cast.script(call -> call.call(new Hold(ALICE.id(), 0, HOUR)));
+                case "empty holds" -> cast.script(call -> call.call(new Hold(ALICE.id(), 0)));
                 default ->
                     new Commit(JointTransaction.of(group, List.of(issuing(RICE, ALICE, "lot " + i, 2)))
                             .signUnchecked(BOB));
             };
         });
-        cast.viaShop(ALICE, new Hold(CAROL.id(), 1, HOUR));
+        cast.viaShop(ALICE, new Hold(CAROL.id(), 1));
     }
 
     @Test
@@ -159,9 +161,7 @@ class StorageTest {
                 .coin()
                 .to(BOB.id());
         cast.done(BOB, new Redeem(PaymentSlip.sign(cast.harness.client(BOB).groupId(), ALICE, promised, DEADLINE)));
-        cast.viaShop(
-                BOB,
-                new Release(cast.viaShop(ALICE, new Hold(BOB.id(), 5, HOUR)).escrow()));
+        cast.viaShop(BOB, new Release(cast.viaShop(ALICE, new Hold(BOB.id(), 5)).escrow()));
         cast.repeat(BOB, 200, (call, i) -> call.call(new Pay(CAROL.id(), 1)));
         assertEquals(3, cast.call(ALICE, new StatementOf(ALICE.id(), 0)).lines().size());
     }
@@ -169,8 +169,8 @@ class StorageTest {
     @Test
     void freeingAFormerPartysStorageRemovesItsPaymentsButNoMoney() {
         long number = cast.done(BOB, new Pay(CAROL.id(), 5)).number();
-        EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 7, HOUR)).escrow();
-        cast.viaShop(BOB, new Hold(CAROL.id(), 100, HOUR));
+        EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 7)).escrow();
+        cast.done(BOB, new OpenEscrow(CAROL.id(), 100, cast.harness.agreedTimeMicros() + 60_000_000));
         cast.decide(authority -> authority.expel("bob", OptionalInt.empty(), /* mayLowerF= */ false));
         GroupAuthority alice = new GroupAuthority(cast.harness.client(ALICE));
         for (String map : List.of("coins", "accounts", "escrows", "lines", "receipts", "transactions")) {

@@ -96,18 +96,20 @@ class WorkLimitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"pay, 130000", "hold, 80000", "release, 60000", "part, 60000"})
+    @CsvSource({"pay, 130000", "hold, 80000", "release, 60000", "part, 60000", "refund, 60000"})
     void oneRequestHasABoundedCost(String request, long stepsMax) {
         prepareHops(3);
         fillPurse(CAROL.id());
-        EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 100, HOUR)).escrow();
+        EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 100)).escrow();
+        fillPurse(BOB.id());
         long all = cast.ledger().balance(ALICE.id());
         assertCostsAtMost(
                 stepsMax,
                 switch (request) {
                     case "pay" -> asClient(new Pay(CAROL.id(), all));
-                    case "hold" -> call -> call.call(new Hold(CAROL.id(), all - 1, HOUR));
+                    case "hold" -> call -> call.call(new Hold(CAROL.id(), all - 1));
                     case "release" -> call -> call.call(new Release(escrow));
+                    case "refund" -> call -> call.call(new Money.Refund(escrow));
                     default -> call -> call.call(new ReleasePart(escrow, CAROL.id(), 1));
                 });
     }

@@ -2,6 +2,8 @@ package org.kingcobra.court.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * The program of an arbiter: it asks a {@link Judge}, seals the vote, and reveals it. It stores nothing, so it can restart
  * at any time. Its salts come from its key, and it finds its own vote again by its seal.
  *
+ * <p>It reveals all due votes before each judgement, and then judges the oldest case. Overloaded arbiters therefore work
+ * on the same cases, and finish them.
+ *
  * <pre>{@code
  * Judge judge = matter -> matter.evidenceText().contains("spoiled") ? Panel.Vote.UPHOLD : Panel.Vote.REJECT;
  * Client.Subscription running = new Arbiter(client, identity, judge).start();
@@ -35,12 +40,19 @@ import org.slf4j.LoggerFactory;
  */
 @API(status = API.Status.STABLE)
 public final class Arbiter {
+    private static final int REMEMBERED_VOTES = 1_024;
     private static final Logger LOG = LoggerFactory.getLogger(Arbiter.class);
 
     private final Client client;
     private final Digest secret;
     private final Judge judge;
     private final CaseTurnRunner turns;
+
+    /** By salt. A seal that comes too late for one phase may be needed in the next, without a second judgement. */
+    private final Cache<Digest, Vote> votes = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(REMEMBERED_VOTES)
+            .build();
 
     /**
      * Creates an arbiter that is not running yet.
@@ -59,7 +71,7 @@ public final class Arbiter {
         this.client = client;
         this.secret = CaseTurnRunner.secret(identity);
         this.judge = judge;
-        turns = new CaseTurnRunner(client, this::move);
+        turns = new CaseTurnRunner(client, /* isArbiter= */ true, this::move);
     }
 
     /**
@@ -101,23 +113,26 @@ public final class Arbiter {
         Digest salt = Digest.hasher()
                 .add(secret)
                 .add(open.seed())
-                .add(open.endsBy().toEpochMilli())
+                .add(open.openedAt().toEpochMilli())
                 .add(round)
                 .digest();
         return switch (open.phase()) {
-            case SEAL ->
-                Optional.of(
-                        new SealVote(open.number(), round, Panel.seal(client.id(), judge.judge(open.matter()), salt)));
-            case REVEAL ->
-                Stream.of(Vote.values())
-                        .filter(vote -> open.panel()
-                                .ballot(client.id())
-                                .orElseThrow()
-                                .seal()
-                                .equals(Optional.of(Panel.seal(client.id(), vote, salt))))
-                        .findFirst()
-                        .map(vote -> new RevealVote(open.number(), vote, salt));
+            case SEAL, REVEAL, WAITING -> open.hasSealed(client.id()) ? reveal(open, salt) : seal(open, round, salt);
             case ANSWER, NONCE, ACCUSED_NONCE, APPEAL -> Optional.empty();
         };
+    }
+
+    private Optional<Command<Done>> seal(CourtCase open, int round, Digest salt) {
+        Vote vote = Optional.ofNullable(votes.getIfPresent(salt)).orElseGet(() -> judge.judge(open.matter()));
+        votes.put(salt, vote);
+        return Optional.of(new SealVote(open.number(), round, Panel.seal(client.id(), vote, salt)));
+    }
+
+    private Optional<Command<Done>> reveal(CourtCase open, Digest salt) {
+        Optional<Digest> seal = open.panel().ballot(client.id()).orElseThrow().seal();
+        return Stream.of(Vote.values())
+                .filter(vote -> seal.equals(Optional.of(Panel.seal(client.id(), vote, salt))))
+                .findFirst()
+                .map(vote -> new RevealVote(open.number(), vote, salt));
     }
 }

@@ -3,8 +3,8 @@ package org.kingcobra.court.client;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
-import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,34 +17,45 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.court.CourtCase;
 import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.CourtCommands.ListCases;
+import org.kingcobra.court.CourtCommands.ListDueReveals;
 import org.kingcobra.court.CourtCommands.TurnDue;
 import org.kingcobra.court.CourtLimits;
 import org.kingcobra.market.internal.Poller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the turns of one key in the court's cases, one after the other. The court keeps all their state. */
+/**
+ * Takes the turns of one key in the court's cases, one after the other. The court keeps all their state.
+ *
+ * <p>A turn can take long, and new cases can arrive faster than they are handled. After each turn the runner therefore
+ * reads the cases again, reveals all due votes, and returns to the oldest case.
+ */
 final class CaseTurnRunner {
     private static final int REMEMBERED_TURNS = 16_384;
     private static final Logger LOG = LoggerFactory.getLogger(CaseTurnRunner.class);
 
     private static final int SKIPS_AFTER_FAILURE = 15;
 
-    private record Turn(long caseNumber, Instant deadline, CourtCase.Phase phase) {}
+    private record Turn(long caseNumber, int panels, CourtCase.Phase phase) {}
+
+    /** A failed turn is skipped {@code length} times, of which some are {@code left}. */
+    private record Pause(long length, long left) {}
 
     private final Client client;
+    private final boolean isArbiter;
     private final Function<CourtCase, Optional<Command<Done>>> move;
     private final AtomicInteger wakeUps = new AtomicInteger();
 
-    /** How many more times each failed turn is skipped. So a party without money does not send an appeal with each poll. */
-    private final Cache<Turn, Integer> skips = CacheBuilder.newBuilder()
+    /** A failed judgement can be costly, so it doubles the pause. A refusal, such as for lack of money, does not. */
+    private final Cache<Turn, Pause> pauses = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumSize(REMEMBERED_TURNS)
             .build();
 
     /** @param move the key's command in a case that waits for it; empty to let the turn pass for now */
-    CaseTurnRunner(Client client, Function<CourtCase, Optional<Command<Done>>> move) {
+    CaseTurnRunner(Client client, boolean isArbiter, Function<CourtCase, Optional<Command<Done>>> move) {
         this.client = client;
+        this.isArbiter = isArbiter;
         this.move = move;
     }
 
@@ -55,54 +66,99 @@ final class CaseTurnRunner {
 
     /** Takes each turn that is due now. It answers with the number of commands that the court has accepted. */
     CompletableFuture<Integer> step() {
-        return stepAfter(0);
+        return new Step().run();
     }
 
-    private CompletableFuture<Integer> stepAfter(long number) {
-        return client.submit(new ListCases(Optional.of(client.id()), number)).thenCompose(answer -> {
+    /** One call of {@link #step}. Its futures complete one after the other, so it needs no lock. */
+    private final class Step {
+        private final CompletableFuture<Integer> result = new CompletableFuture<>();
+        private int accepted;
+        private long afterNumber;
+        private boolean isLast;
+
+        /** This loops while futures are complete, because recursion would overflow the stack in a long backlog. */
+        CompletableFuture<Integer> run() {
+            while (!isLast && !result.isDone()) {
+                CompletableFuture<?> next = CompletableFuture.completedFuture(0)
+                        .thenCompose(none -> isArbiter ? revealAfter(0) : CompletableFuture.completedFuture(none))
+                        .thenAccept(count -> accepted += count)
+                        .thenCompose(unused -> client.submit(new ListCases(Optional.of(client.id()), afterNumber)))
+                        .thenCompose(answer -> takeFirst(answer.orThrow()))
+                        .handle((unused, failure) -> failure != null && result.completeExceptionally(failure));
+                if (!next.isDone()) {
+                    var unusedAsTheResultEndsIt = next.thenCompose(unused -> run());
+                    return result;
+                }
+            }
+            result.complete(accepted);
+            return result;
+        }
+
+        private CompletableFuture<Void> takeFirst(List<CourtCase> due) {
+            boolean isLastPage = due.size() < CourtLimits.LISTED_CASES;
+            for (CourtCase open : due) {
+                afterNumber = open.number();
+                Optional<CompletableFuture<Integer>> attempt = take(open);
+                if (attempt.isPresent()) {
+                    isLast =
+                            isLastPage && afterNumber == due.get(due.size() - 1).number();
+                    return attempt.get().thenAccept(count -> {
+                        accepted += count;
+                        afterNumber = count > 0 ? 0 : afterNumber;
+                    });
+                }
+            }
+            isLast = isLastPage;
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+
+    private CompletableFuture<Integer> revealAfter(long number) {
+        return client.submit(new ListDueReveals(client.id(), number)).thenCompose(answer -> {
             List<CourtCase> due = answer.orThrow();
             CompletableFuture<Integer> taken = CompletableFuture.completedFuture(0);
             for (CourtCase open : due) {
-                taken = taken.thenCompose(before -> take(open).thenApply(count -> before + count));
+                taken = taken.thenCompose(before -> take(open)
+                        .orElseGet(() -> CompletableFuture.completedFuture(0))
+                        .thenApply(count -> before + count));
             }
             return due.size() < CourtLimits.LISTED_CASES
                     ? taken
                     : taken.thenCompose(before ->
-                            stepAfter(due.get(due.size() - 1).number()).thenApply(count -> before + count));
+                            revealAfter(due.get(due.size() - 1).number()).thenApply(count -> before + count));
         });
     }
 
+    /** Tries a turn, and answers 1 if the court accepts it. The result is empty if the turn is skipped or has no move. */
     @SuppressWarnings("IllegalCatch") // The move calls the user's code, and one case must not block the others.
-    private CompletableFuture<Integer> take(CourtCase open) {
-        Turn turn = new Turn(open.number(), open.deadline(), open.phase());
-        if (skips.asMap().computeIfPresent(turn, (same, left) -> left == 0 ? null : left - 1) != null) {
-            return CompletableFuture.completedFuture(0);
+    private Optional<CompletableFuture<Integer>> take(CourtCase open) {
+        Turn turn = new Turn(open.number(), open.panels().size(), open.phase());
+        Pause pause = Objects.requireNonNullElse(pauses.getIfPresent(turn), new Pause(0, 0));
+        if (pause.left > 0) {
+            pauses.put(turn, new Pause(pause.length, pause.left - 1));
+            return Optional.empty();
         }
         Optional<Command<Done>> command;
         try {
             command = move.apply(open);
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Case {} waits for this key, whose program has failed. It will try again until {}",
-                    open.number(),
-                    open.deadline(),
-                    e);
-            skips.put(turn, SKIPS_AFTER_FAILURE);
-            command = Optional.empty();
+            LOG.error("Case {} waits for this key, whose program has failed. It will try again", open.number(), e);
+            long length = Math.max(SKIPS_AFTER_FAILURE, 2 * pause.length);
+            pauses.put(turn, new Pause(length, length));
+            return Optional.of(CompletableFuture.completedFuture(0));
         }
         return command.map(next -> client.submit(next).thenApply(answer -> {
-                    if (!answer.isDone()) {
-                        LOG.warn(
-                                "The court has refused the step {} in case {}: {} {}",
-                                open.phase(),
-                                open.number(),
-                                answer.status(),
-                                answer.explanation());
-                        skips.put(turn, SKIPS_AFTER_FAILURE);
-                    }
-                    return answer.isDone() ? 1 : 0;
-                }))
-                .orElseGet(() -> CompletableFuture.completedFuture(0));
+            if (!answer.isDone()) {
+                LOG.warn(
+                        "The court has refused the step {} in case {}: {} {}",
+                        open.phase(),
+                        open.number(),
+                        answer.status(),
+                        answer.explanation());
+                pauses.put(turn, new Pause(SKIPS_AFTER_FAILURE, SKIPS_AFTER_FAILURE));
+            }
+            return answer.isDone() ? 1 : 0;
+        }));
     }
 
     /** Takes turns until the subscription is closed. It acts on events, and also polls in case one is lost. */

@@ -36,7 +36,7 @@ import org.kingcobra.market.internal.Poller;
  * The program of a claimant or an accused in disputes. By default it contests each dispute, and appeals each case that it loses.
  * It stores nothing, so it can restart at any time. {@code TypedMarket.serve} runs one for its seller.
  * A party that decides each step by hand calls {@link #contest} and {@link #proceed}, and sends {@link Concede} or
- * {@link Appeal} itself.
+ * {@link Appeal} itself. This program never offers or accepts a split.
  *
  * <pre>{@code
  * public Verdict defend(long caseNumber) {
@@ -111,7 +111,8 @@ public final class Litigant {
         this.client = client;
         this.secret = secret;
         this.policy = policy;
-        turns = new CaseTurnRunner(client, open -> isOwn.test(open.matter()) ? move(open) : Optional.empty());
+        turns = new CaseTurnRunner(
+                client, /* isArbiter= */ false, open -> isOwn.test(open.matter()) ? move(open) : Optional.empty());
     }
 
     /**
@@ -150,8 +151,8 @@ public final class Litigant {
     }
 
     /**
-     * Opens a case, pays the fee, and answers with the case's number. A litigant of this identity must then run, or the
-     * buyer loses. It claims poor goods after a reply, and denial after an expiry.
+     * Opens a case, pays the fee, and answers with the case's number. A litigant of this identity must then run, or all
+     * arbiters vote. It claims poor goods after a reply, and denial after an expiry.
      *
      * @param request the request whose dispute window is open
      * @return the number of the case, or a refusal
@@ -214,7 +215,7 @@ public final class Litigant {
     }
 
     /**
-     * As {@link #dispute}, and takes the client's turns until the case has a verdict. That can take several response times.
+     * As {@link #dispute}, and takes the client's turns until the case has a verdict. A case without a majority has no time limit.
      *
      * @param request the request whose dispute window is open
      * @return the verdict, or the refusal of the dispute
@@ -270,7 +271,7 @@ public final class Litigant {
         return Digest.hasher()
                 .add(secret)
                 .add(open.number())
-                .add(open.endsBy().toEpochMilli())
+                .add(open.openedAt().toEpochMilli())
                 .digest();
     }
 
@@ -287,7 +288,7 @@ public final class Litigant {
             case ANSWER -> Optional.of(policy.concedes(open) ? new Concede(number) : contestCommand(open));
             case NONCE, ACCUSED_NONCE -> Optional.of(nonceCommand(open));
             case APPEAL -> Optional.of(policy.appeals(open) ? new Appeal(number) : new Concede(number));
-            case SEAL, REVEAL -> Optional.empty();
+            case SEAL, REVEAL, WAITING -> Optional.empty();
         };
     }
 }

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -20,6 +21,7 @@ import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCase;
 import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.Matter;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.client.Judge;
@@ -33,9 +35,11 @@ import org.kingcobra.court.client.Judge;
  *         .with(SimulatedArbiters.of(7).withFaulty(2));
  * }</pre>
  *
- * <p>The arbiters seal and reveal their votes in every open case. This class also plays the claimant and the accused
- * in court: at random they concede, contest, appeal or stay silent. A test therefore reaches every way in which a
- * service's dispute can end, including by missed deadlines.
+ * <p>The arbiters seal and reveal their votes. Sometimes all are absent, so that a case waits. This class also plays the
+ * claimant and the accused: at random they contest, appeal, stay silent, concede, withdraw or agree on a split. The
+ * authority decides some cases. A test therefore reaches every way in which a service's dispute can end.
+ *
+ * <p>Time alone ends no case. So at the end of a run, one party gives in wherever a case is still open.
  *
  * <p>This class is immutable and thread-safe.
  */
@@ -44,11 +48,30 @@ public final class SimulatedArbiters implements SimulatedParticipants {
     /** A simulated group has a limited number of clients. */
     private static final int COUNT_MAX = 64;
 
+    private static final ClientId OPERATOR = ServiceHarness.identity("operator").id();
+
     /** Nobody tries to guess a vote or a nonce here. */
     private static final Digest SECRET = Digest.of(ByteString.copyFromUtf8("simulated secret"));
 
     private static final List<Vote> HONEST_VOTES =
             List.of(Vote.UPHOLD, Vote.REJECT, Vote.UPHOLD, Vote.REJECT, Vote.ABSTAIN);
+
+    /** A turn advances this many cases, so that its cost does not grow in a long run. */
+    private static final int CASES_PER_TURN = 3;
+
+    private static final int ONE_IN_ABSENCES = 6;
+
+    /** The claimant's shares in a split, in percent. */
+    private static final List<Integer> SHARES = List.of(1, 33, 50, 70, 99);
+
+    /** The ways to end a case without the arbiters. */
+    private enum Exit {
+        CLAIMANT_WITHDRAWS,
+        ACCUSED_CONCEDES,
+        ACCUSED_OFFERS_SPLIT,
+        AUTHORITY_SPLITS,
+        AUTHORITY_DECIDES
+    }
 
     private enum Fault {
         VOTES_AGAINST,
@@ -57,16 +80,26 @@ public final class SimulatedArbiters implements SimulatedParticipants {
     }
 
     private enum Defense {
-        CONCEDES,
         CONTESTS_BEFORE_ALL,
         CONTESTS_BEFORE_A_PANEL,
         STAYS_SILENT
     }
 
     /** The choices of one turn. They apply to all cases, so that a turn keeps its meaning when a failure is shrunk. */
-    private record Choices(Vote honestVote, Fault fault, Defense defense, boolean appeals, boolean continues) {
+    private record Choices(
+            Optional<Exit> exit,
+            int share,
+            boolean areAbsent,
+            Vote honestVote,
+            Fault fault,
+            Defense defense,
+            boolean appeals,
+            boolean continues) {
         Choices(Turn turn) {
             this(
+                    turn.below(2) == 0 ? Optional.of(pick(turn, List.of(Exit.values()))) : Optional.empty(),
+                    pick(turn, SHARES),
+                    turn.below(ONE_IN_ABSENCES) == 0,
                     pick(turn, HONEST_VOTES),
                     pick(turn, List.of(Fault.values())),
                     pick(turn, List.of(Defense.values())),
@@ -102,8 +135,7 @@ public final class SimulatedArbiters implements SimulatedParticipants {
         List<ClientId> keys = namesOf(count).stream()
                 .map(name -> ServiceHarness.identity(name).id())
                 .toList();
-        return new SimulatedArbiters(
-                CourtRules.defaults(ServiceHarness.identity("operator").id(), keys), 0, Optional.empty());
+        return new SimulatedArbiters(CourtRules.defaults(OPERATOR, keys), 0, Optional.empty());
     }
 
     private static List<String> namesOf(int count) {
@@ -169,25 +201,75 @@ public final class SimulatedArbiters implements SimulatedParticipants {
     @Override
     public Optional<Instant> act(Turn turn) {
         Choices choices = new Choices(turn);
+        List<CourtCase> cases = openCases(turn).stream().limit(CASES_PER_TURN).toList();
+        if (cases.stream().anyMatch(open -> !open.offers().isEmpty()) && choices.continues()) {
+            cases.forEach(open -> acceptOffer(turn, open));
+            return Optional.empty();
+        } else if (choices.exit().isPresent() && !cases.isEmpty()) {
+            cases.forEach(open -> end(turn, open, choices.exit().get(), choices.share()));
+            return Optional.of(turn.now().plusSeconds(1));
+        }
         boolean hasMoved = false;
-        for (CourtCase open :
-                turn.ask(new CourtCommands.ListCases(Optional.empty(), 0)).orThrow()) {
+        for (CourtCase open : cases) {
             for (ClientId key : open.awaited()) {
-                Optional<Command<?>> move = move(open, key, choices);
+                Optional<Command<?>> move =
+                        choices.areAbsent() && keys().contains(key) ? Optional.empty() : move(open, key, choices);
                 move.ifPresent(command -> turn.send(key, command));
                 hasMoved |= move.isPresent();
             }
         }
-        return hasMoved && choices.continues() ? Optional.of(turn.now()) : Optional.empty();
+        if (hasMoved) {
+            return choices.continues() ? Optional.of(turn.now()) : Optional.empty();
+        }
+        return cases.stream().map(CourtCase::deadline).min(Comparator.naturalOrder());
+    }
+
+    /** Both parties try, because the court may refuse a withdrawal, and the simulator may lack a key. */
+    @Override
+    public void finish(Turn turn) {
+        for (CourtCase open : openCases(turn)) {
+            turn.send(open.matter().claimant(), new CourtCommands.Concede(open.number()));
+            turn.send(open.matter().accused(), new CourtCommands.Concede(open.number()));
+        }
+    }
+
+    private static List<CourtCase> openCases(Turn turn) {
+        return turn.ask(new CourtCommands.ListCases(Optional.empty(), 0)).orThrow();
+    }
+
+    private static void end(Turn turn, CourtCase open, Exit exit, int share) {
+        long number = open.number();
+        Matter matter = open.matter();
+        switch (exit) {
+            case CLAIMANT_WITHDRAWS -> turn.send(matter.claimant(), new CourtCommands.Concede(number));
+            case ACCUSED_CONCEDES -> turn.send(matter.accused(), new CourtCommands.Concede(number));
+            case ACCUSED_OFFERS_SPLIT ->
+                turn.send(matter.accused(), new CourtCommands.OfferSplit(number, share, open.revealedVotes()));
+            case AUTHORITY_SPLITS -> decide(turn, number, share);
+            case AUTHORITY_DECIDES -> decide(turn, number, share > 50 ? 100 : 0);
+        }
+    }
+
+    private static void acceptOffer(Turn turn, CourtCase open) {
+        for (CourtCase.SplitOffer offer : open.offers()) {
+            turn.send(
+                    open.matter().claimant(),
+                    new CourtCommands.AcceptSplit(open.number(), offer.claimantPercent(), open.revealedVotes()));
+        }
+    }
+
+    /** If the authority is no single key, the simulated parties approve the operator's command. */
+    private static void decide(Turn turn, long number, int share) {
+        turn.send(OPERATOR, new CourtCommands.DecideCase(number, share, "simulated"));
     }
 
     private Optional<Command<?>> move(CourtCase open, ClientId key, Choices choices) {
         long number = open.number();
         boolean isFaulty = keys().indexOf(key) >= keys().size() - faulty;
-        return switch (open.phase()) {
+        return switch (open.hasSealed(key) ? CourtCase.Phase.REVEAL : open.phase()) {
             case ANSWER -> answer(number, choices);
             case NONCE, ACCUSED_NONCE -> Optional.of(new CourtCommands.RevealNonce(number, SECRET));
-            case SEAL ->
+            case SEAL, WAITING ->
                 isFaulty && choices.fault() == Fault.NEVER_VOTES
                         ? Optional.empty()
                         : Optional.of(seal(open, key, isFaulty, choices));
@@ -199,7 +281,6 @@ public final class SimulatedArbiters implements SimulatedParticipants {
 
     private static Optional<Command<?>> answer(long number, Choices choices) {
         return switch (choices.defense()) {
-            case CONCEDES -> Optional.of(new CourtCommands.Concede(number));
             case CONTESTS_BEFORE_ALL -> Optional.of(new CourtCommands.Contest(number));
             case CONTESTS_BEFORE_A_PANEL ->
                 Optional.of(new CourtCommands.Contest(number, CourtCase.commitment(SECRET), choices.appeals()));

@@ -67,6 +67,7 @@ public final class RecordCodec<T> implements Codec<T> {
     private final int newestVersion;
 
     private final Supplier<Fingerprints> fingerprints = Lazy.of(() -> new Fingerprints(shape()));
+    private final Supplier<List<Shape>> parts = Lazy.of(() -> List.copyOf(parts(NEWEST)));
 
     private RecordCodec(Type type) {
         Shapes shapes = new Shapes();
@@ -161,7 +162,7 @@ public final class RecordCodec<T> implements Codec<T> {
 
     /** This type's shape and all shapes within it, each once. */
     public List<Shape> parts() {
-        return parts(shape, NEWEST);
+        return parts.get();
     }
 
     /** As {@link #parts()}, without the fields and cases of later versions. */

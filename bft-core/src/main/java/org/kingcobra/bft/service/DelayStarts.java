@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
@@ -14,7 +15,7 @@ import org.kingcobra.bft.state.StateSpace;
  * The times from which one service's delays count (docs/explanation/time.md).
  *
  * <p>The agreed time that a command sees can be seconds old, so a delay that counted from it would end early. A delay counts
- * from the clock reading that next advances agreed time. All commands in between share one entry. Long delays get no entry, and
+ * from the clock reading that next advances running time. All commands in between share one entry. Long delays get no entry, and
  * assume the greatest age. So this map holds the readings of ten minutes at most.
  *
  * <p>A manual clock stands still between its readings, so its delays need no correction.
@@ -24,33 +25,36 @@ final class DelayStarts {
     private static final long AGE_MICROS_MAX = TimeUnit.SECONDS.toMicros(5);
 
     private static final long SHORT_DELAY_MICROS_MAX = TimeUnit.MINUTES.toMicros(10);
-    private static final long AWAITS_READING = 0;
+    private static final long AWAITS_READING = -1;
 
-    /** By the agreed time that the commands saw. */
+    private final Journal journal;
+
+    /** Running times, by the running time that the commands saw. */
     private final ReplicatedMap<Long, Long> starts;
 
     /** The greatest correction. It is 0 while the readings are those of a manual clock. */
     private final ReplicatedCell<Long> correctionMicrosMax;
 
     DelayStarts(StateSpace space) {
+        journal = space.journal();
         correctionMicrosMax = space.cell("$delay-correction", Codec.LONG, 0L);
         starts = space.map("$delay-starts", Codec.LONG, Codec.LONG);
     }
 
-    void begin(long nowMicros, long delayMicros) {
-        if (delayMicros <= SHORT_DELAY_MICROS_MAX && !starts.contains(nowMicros)) {
-            starts.put(nowMicros, AWAITS_READING);
+    void begin(long runningMicros, long delayMicros) {
+        if (delayMicros <= SHORT_DELAY_MICROS_MAX && !starts.contains(runningMicros)) {
+            starts.put(runningMicros, AWAITS_READING);
         }
     }
 
-    /** On a reading that advances agreed time: start the new delays, but not before those of earlier commands. */
-    void onReading(Context reading) {
+    /** On a reading that advances running time: start the new delays, but not before those of earlier commands. */
+    void onReading(long agreedMicros, Context reading) {
         long limitMicros = reading.runningClockMicros().isPresent() ? AGE_MICROS_MAX : 0;
         if (correctionMicrosMax.get() != limitMicros) {
             correctionMicrosMax.set(limitMicros);
         }
         Map.Entry<Long, Long> newest = starts.view().lastEntry();
-        if (newest == null || newest.getValue() != AWAITS_READING) {
+        if (newest == null || newest.getValue() != AWAITS_READING || newest.getKey() == running(agreedMicros)) {
             return;
         }
         long seenMicros = newest.getKey();
@@ -58,22 +62,27 @@ final class DelayStarts {
         long leastMicros = earlier == null ? 0 : earlier.getValue();
         reading.runningClockMicros()
                 .ifPresentOrElse(
-                        clock ->
-                                starts.put(seenMicros, Math.min(Math.max(clock, leastMicros), latestStart(seenMicros))),
+                        clock -> starts.put(
+                                seenMicros, Math.min(Math.max(running(clock), leastMicros), latestStart(seenMicros))),
                         () -> starts.remove(seenMicros));
     }
 
-    /** The corrected end of a delay that a command began at the agreed time {@code seenMicros}. */
+    /** The corrected end of a delay that a command began at the running time {@code seenMicros}. */
     long endOf(long seenMicros, long uncorrectedEndMicros) {
         long ageMicros = starts.getOrDefault(seenMicros, latestStart(seenMicros)) - seenMicros;
         return LongMath.saturatedAdd(
                 uncorrectedEndMicros, Longs.constrainToRange(ageMicros, 0, correctionMicrosMax.get()));
     }
 
-    void forgetOld(long nowMicros) {
-        while (!starts.isEmpty() && latestStart(starts.view().firstKey()) < nowMicros - SHORT_DELAY_MICROS_MAX) {
+    void forgetOld(long agreedMicros) {
+        while (!starts.isEmpty()
+                && latestStart(starts.view().firstKey()) < running(agreedMicros) - SHORT_DELAY_MICROS_MAX) {
             starts.remove(starts.view().firstKey());
         }
+    }
+
+    private long running(long agreedMicros) {
+        return Math.max(0, agreedMicros) - journal.outageMicros();
     }
 
     private static long latestStart(long seenMicros) {

@@ -2,6 +2,7 @@ package org.kingcobra.bft.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.math.LongMath;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.kingcobra.bft.internal.store.SortKey;
@@ -53,7 +54,7 @@ public final class LeasedMap<K, V> {
             return;
         }
         Leases.Outcome<SortKey> outcome =
-                leases.open(entries.sortKey(key), call.client(), call.nowMicros(), call.context()::stake);
+                leases.open(entries.sortKey(key), call.client(), call.runningMicros(), call.context()::stake);
         call.require(outcome.admission() != Admission.QUOTA_EXHAUSTED, ownerHasTooMany);
         call.require(outcome.admission() != Admission.FULL, full);
         outcome.displaced()
@@ -80,7 +81,7 @@ public final class LeasedMap<K, V> {
     public void use(K key, Invocation call) {
         SortKey sortKey = entries.sortKey(key);
         if (leases.owner(sortKey).isPresent()) {
-            leases.use(sortKey, call.nowMicros());
+            leases.use(sortKey, call.runningMicros());
             beginIdleTime(call);
         }
     }
@@ -117,21 +118,14 @@ public final class LeasedMap<K, V> {
 
     /** The entry that has been unused for longest, if it has expired. */
     Optional<K> nextExpired(long nowMicros) {
-        return leases.expired(nowMicros, 1).stream().findFirst().map(entries.keyCodec()::decode);
-    }
-
-    /** A lease that was opened before the group had a time counts from the first clock reading. */
-    void startUndatedLeases(long nowMicros) {
-        var unusedNone = leases.expired(nowMicros, 0);
-    }
-
-    void renew(K key, long nowMicros) {
-        leases.use(entries.sortKey(key), nowMicros);
+        return leases.expired(nowMicros - entries.state().outageMicros(), 1).stream()
+                .findFirst()
+                .map(entries.keyCodec()::decode);
     }
 
     private void beginIdleTime(Invocation call) {
         if (!call.isDueWork()) {
-            delays.begin(call.nowMicros(), idleMicros);
+            delays.begin(call.runningMicros(), idleMicros);
         }
     }
 
@@ -141,9 +135,11 @@ public final class LeasedMap<K, V> {
 
     long nextExpiryMicros() {
         long endMicros = leases.nextExpiryMicros();
-        return endMicros == Long.MAX_VALUE || endMicros <= idleMicros
+        return endMicros == Long.MAX_VALUE
                 ? endMicros
-                : delays.endOf(endMicros - idleMicros, endMicros);
+                : LongMath.saturatedAdd(
+                        delays.endOf(endMicros - idleMicros, endMicros),
+                        entries.state().outageMicros());
     }
 
     void expire(K key, Invocation call) {

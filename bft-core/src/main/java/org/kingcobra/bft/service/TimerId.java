@@ -5,12 +5,10 @@ import org.kingcobra.bft.schema.Namespace;
 
 /**
  * Identifies a scheduled timer. A service can store this immutable id in its state, and pass it to
- * {@link Invocation#cancel} later.
+ * {@link Invocation#cancel} or {@link Definition#dueTime} later.
  *
- * @param dueMicros the agreed time for which the timer was first scheduled, in microseconds since the epoch; a timer
- *     from {@link Invocation#after} can become due up to 5 s later
  * @param number a sequence number within the service; timers with equal due times fire in this order
  */
 @Namespace("kingcobra")
 @API(status = API.Status.STABLE)
-public record TimerId(long dueMicros, long number) {}
+public record TimerId(long number) {}

@@ -46,6 +46,7 @@ public final class Journal {
     private final WorkMeter work = new WorkMeter();
     private final StorageBudget storage = new StorageBudget();
     private LongSupplier idFloor = () -> 0;
+    private LongSupplier outageMicros = () -> 0;
     private int changes;
     private PageStore pageStore = PageStore.ON_HEAP;
 
@@ -96,9 +97,15 @@ public final class Journal {
         return storage;
     }
 
-    /** Lets queries, which have no context, see {@link org.kingcobra.bft.Context#idFloor}. Only the executor calls this. */
-    public void followIdFloor(LongSupplier ofGroup) {
-        idFloor = ofGroup;
+    /** Lets queries, which have no context, see {@link #idFloor} and {@link #outageMicros}. Only the executor calls this. */
+    public void follow(LongSupplier groupsIdFloor, LongSupplier groupsOutageMicros) {
+        idFloor = groupsIdFloor;
+        outageMicros = groupsOutageMicros;
+    }
+
+    /** The group's agreed time minus its running time. */
+    public long outageMicros() {
+        return outageMicros.getAsLong();
     }
 
     /** The group's {@link org.kingcobra.bft.Context#idFloor}, which is 0 at first and rises with each recovery. */

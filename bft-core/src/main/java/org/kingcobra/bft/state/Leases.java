@@ -38,8 +38,8 @@ public final class Leases<K extends Comparable<K>> {
      *
      * @param places the most leases in all
      * @param placesPerOwner the most leases of one owner
-     * @param idleMicros the agreed time after which an unused lease expires; {@link Long#MAX_VALUE} for never
-     * @param graceMicros the agreed time for which an unused lease is safe from owners with equal stake
+     * @param idleMicros the running time after which an unused lease expires; {@link Long#MAX_VALUE} for never
+     * @param graceMicros the running time for which an unused lease is safe from owners with equal stake
      */
     public record Terms(int places, int placesPerOwner, long idleMicros, long graceMicros) {
         /**
@@ -103,11 +103,6 @@ public final class Leases<K extends Comparable<K>> {
                         Codec.CLIENT.decode(bytes.substring(0, ClientId.BYTES)), times.getLong(), times.getLong());
             }
         };
-
-        /** A lease that was opened before the group had a time counts as opened now. */
-        Lease usedAt(long nowMicros) {
-            return new Lease(owner, openedMicros == 0 ? nowMicros : openedMicros, nowMicros);
-        }
     }
 
     /** By time of last use, then by key. */
@@ -157,7 +152,7 @@ public final class Leases<K extends Comparable<K>> {
     /**
      * Requests a lease under a key. The key must have none: otherwise the replica stops, as for any broken invariant.
      *
-     * @param nowMicros agreed time
+     * @param nowMicros running time
      * @param stakes each client's stake, usually {@code Context::stake}
      */
     public Outcome<K> open(K key, ClientId owner, long nowMicros, ToLongFunction<ClientId> stakes) {
@@ -246,7 +241,7 @@ public final class Leases<K extends Comparable<K>> {
     public void use(K key, long nowMicros) {
         leases.get(key)
                 .filter(lease -> nowMicros > lease.usedMicros)
-                .ifPresent(lease -> put(key, lease.usedAt(nowMicros)));
+                .ifPresent(lease -> put(key, new Lease(lease.owner, lease.openedMicros, nowMicros)));
     }
 
     private void put(K key, Lease lease) {
@@ -284,18 +279,10 @@ public final class Leases<K extends Comparable<K>> {
     }
 
     /**
-     * At most {@code most} expired leases, longest unused first. The caller removes their data and closes them. A lease
-     * that was opened before the group had a time counts as used now.
+     * At most {@code most} expired leases, longest unused first. The caller removes their data and closes them.
      */
     public List<K> expired(long nowMicros, int most) {
-        if (uses.size() == 0 || uses.view().firstKey().micros > Math.max(0, nowMicros - terms.idleMicros)) {
-            return List.of();
-        }
-        List<K> undated = uses.view().keySet().stream()
-                .takeWhile(use -> use.micros == 0)
-                .map(Use::key)
-                .toList();
-        undated.forEach(key -> use(key, nowMicros));
+
         return uses.view().keySet().stream()
                 .takeWhile(use -> use.micros <= nowMicros - terms.idleMicros)
                 .limit(most)
@@ -304,15 +291,14 @@ public final class Leases<K extends Comparable<K>> {
     }
 
     /**
-     * The agreed time from which {@link #expired} has work, in microseconds since the epoch; {@link Long#MAX_VALUE} if
-     * there is no lease. A lease that was opened before the group had a time gets its date at once.
+     * The running time from which {@link #expired} has work, in microseconds; {@link Long#MAX_VALUE} if
+     * there is no lease.
      */
     public long nextExpiryMicros() {
         if (uses.size() == 0) {
             return Long.MAX_VALUE;
         }
-        long usedMicros = uses.view().firstKey().micros;
-        return usedMicros == 0 ? 1 : LongMath.saturatedAdd(usedMicros, terms.idleMicros);
+        return LongMath.saturatedAdd(uses.view().firstKey().micros, terms.idleMicros);
     }
 
     /** The number of leases. */

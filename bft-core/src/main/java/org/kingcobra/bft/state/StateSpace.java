@@ -38,6 +38,11 @@ public final class StateSpace {
     private boolean isSealed;
     private int version;
 
+    /** The input and the result of the last {@link #root}, because a batch leaves most services unchanged. */
+    private List<Map.Entry<String, Digest>> lastRoots = List.of();
+
+    private Digest lastRoot = Digest.hasher().digest();
+
     private record Initial(int pages, Digest root) {}
 
     /** An empty space. The executor creates one for each mount. */
@@ -158,11 +163,15 @@ public final class StateSpace {
 
     /** One digest over the roots of all collections, by name. Changed pages are digested first. */
     public Digest root() {
-        Digest.Hasher hasher = Digest.hasher();
-        inState()
-                .forEach((collection, contents) ->
-                        addRoot(hasher, ByteString.copyFromUtf8(collection), contents.root()));
-        return hasher.digest();
+        List<Map.Entry<String, Digest>> roots = new ArrayList<>();
+        inState().forEach((collection, contents) -> roots.add(Map.entry(collection, contents.root())));
+        if (!roots.equals(lastRoots)) {
+            Digest.Hasher hasher = Digest.hasher();
+            roots.forEach(each -> addRoot(hasher, ByteString.copyFromUtf8(each.getKey()), each.getValue()));
+            lastRoot = hasher.digest();
+            lastRoots = roots;
+        }
+        return lastRoot;
     }
 
     /** Feeds the next collection into the root of its space. */

@@ -82,4 +82,12 @@ public interface SimulatedParticipants {
      *     simulated group, all turns have the same random numbers
      */
     Optional<Instant> act(Turn turn);
+
+    /**
+     * Ends the work that would wait for these participants for ever, such as an open dispute. The simulator calls this
+     * method after the clients have finished, before each step to the next timer. By default it does nothing.
+     *
+     * @param turn the group's state, and the means to send commands. Send none if nothing waits, so that the run can end
+     */
+    default void finish(Turn turn) {}
 }

@@ -34,7 +34,9 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.typed.QueueHead;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Chains of timers and backlogs, in a harness and in a group. */
@@ -47,6 +49,8 @@ class DueWorkTest {
 
     /** The agreed time of each tick. */
     private final List<Instant> ticks = new CopyOnWriteArrayList<>();
+
+    private final List<String> runs = new ArrayList<>();
 
     private final Mount meter = Services.mount("meter", service -> {
         service.command(Start.class, (start, call) -> {
@@ -120,59 +124,74 @@ class DueWorkTest {
         assertEquals(1, harness.refusedTimers().size());
     }
 
-    @Test
-    void aBacklogDelaysTheLaterTimersOfOthersButNotTheirCommands() {
-        ServiceHarness harness = ServiceHarness.with(meter, Services.mount("flood", service -> {
-            service.action(
+    /** Its timers wait in the owner's queue, and each takes just over one of these parts of a reading's budget. */
+    private Mount worker(int tag, String name, String owner, int parts) {
+        return Services.mount(tag, name, service -> {
+            service.on(
                     Flood.class,
-                    (flood, call) ->
-                            IntStream.range(0, flood.timers()).forEach(i -> call.after(Duration.ofSeconds(1), flood)));
-            service.timer(Flood.class, (flood, call) -> service.spend(EnvelopeWork.CLIENT_STEPS_MAX / 2));
+                    (flood, call) -> IntStream.range(0, flood.timers())
+                            .forEach(i -> call.inQueueOf(owner).at(Instant.ofEpochSecond(1 + i / 3), flood)));
+            service.timer(Flood.class, (flood, call) -> {
+                service.spend(EnvelopeWork.CLIENT_STEPS_MAX / parts);
+                runs.add(name);
+            });
+            return service;
+        });
+    }
+
+    private static ServiceHarness flooded(int timers, Mount first, Mount second) {
+        ServiceHarness harness = ServiceHarness.with(first, second, Services.mount("flood", service -> {
+            service.action(Flood.class, (flood, call) -> call.broadcast(flood));
             return service;
         }));
-        harness.client("eve").call(new Flood(20));
-        harness.client("ann").call(new Start(Duration.ofMinutes(1)));
-
-        for (int reading = 0; reading < 10; reading++) {
-            Instant now = Instant.ofEpochSecond(90 + reading);
-            harness.advanceTo(now);
-            assertEquals(now, harness.client("bob").call(new Start(Duration.ofDays(1))));
-            assertEquals(List.of(), ticks);
-        }
-        harness.advanceTo(Instant.ofEpochSecond(100));
-
-        assertEquals(List.of(Instant.ofEpochSecond(60)), ticks);
+        harness.client("eve").call(new Flood(timers));
+        return harness;
     }
 
     @Test
-    void workWithEqualDueTimesRunsInTheOrderOfTagsEvenIfItTakesSeveralReadings() {
-        List<String> runs = new ArrayList<>();
-        ServiceHarness harness = ServiceHarness.with(
-                Services.mount(1, "heavy", service -> {
-                    service.action(
+    void aBacklogDelaysNoTimerOfAnotherService() {
+        ServiceHarness harness = flooded(20, meter, worker(1, "heavy", "heavy", 2));
+        harness.client("ann").call(new Start(Duration.ofMinutes(1)));
+        harness.advanceTo(Instant.ofEpochSecond(90));
+        assertEquals(List.of(Instant.ofEpochSecond(60)), ticks);
+        assertEquals(2, runs.size(), "the backlog gets the share that the other service leaves");
+    }
+
+    @Test
+    void twoBacklogsShareTheBudgetEqually() {
+        flooded(30, worker(1, "heavy", "heavy", 4), worker(2, "light", "light", 20))
+                .advanceTo(Instant.ofEpochSecond(90));
+        assertEquals(
+                List.of(2, 10), List.of(Collections.frequency(runs, "heavy"), Collections.frequency(runs, "light")));
+    }
+
+    @Test
+    void aFailingListenerIsReportedUnderItsOwnService() {
+        Mount owner = Services.mount("owner", service -> {
+            service.on(Start.class, (start, call) -> checkState(call.now().getEpochSecond() > 10, "a bug"));
+            return service;
+        });
+        ServiceHarness harness = flooded(1, owner, Services.mount("messenger", service -> {
+                    service.on(
                             Flood.class,
-                            (flood, call) -> IntStream.range(0, flood.timers())
-                                    .forEach(i -> call.at(Instant.ofEpochSecond(1), flood)));
-                    service.timer(Flood.class, (flood, call) -> {
-                        service.spend(EnvelopeWork.CLIENT_STEPS_MAX / 2);
-                        runs.add("heavy");
-                    });
+                            (flood, call) -> call.inQueueOf("owner").after(Duration.ZERO, flood));
+                    service.timer(Flood.class, (flood, call) -> call.deliver("owner", new Start(Duration.ZERO)));
                     return service;
-                }),
-                Services.mount(2, "light", service -> {
-                    service.command(Start.class, (start, call) -> {
-                        call.at(call.now().plus(start.period()), start);
-                        return call.now();
-                    });
-                    service.timer(Start.class, (start, call) -> runs.add("light"));
-                    return service;
-                }));
-        harness.client("ann").call(new Start(Duration.ofSeconds(1)));
-        harness.client("eve").call(new Flood(4));
+                }))
+                .expectingFailures();
+        harness.advance(Duration.ofSeconds(10));
+        BatchExecutor executor = harness.unwrap(BatchExecutor.class);
+        assertEquals(List.of(new QueueHead("owner", 15_000_000, "Flood", 4)), executor.queueHeads());
+        assertEquals("owner", harness.failures().get(0).service());
+        harness.advance(Duration.ofSeconds(5));
+        assertEquals(List.of(), executor.queueHeads());
+    }
 
+    @Test
+    void oneQueueRunsByDueTimesAndThenByTagsEvenIfItTakesSeveralReadings() {
+        ServiceHarness harness = flooded(4, worker(1, "heavy", "light", 2), worker(2, "light", "light", 100));
         IntStream.rangeClosed(2, 4).forEach(second -> harness.advanceTo(Instant.ofEpochSecond(second)));
-
-        assertEquals(List.of("heavy", "heavy", "heavy", "heavy", "light"), runs);
+        assertEquals(List.of("heavy", "heavy", "heavy", "light", "light", "light", "heavy", "light"), runs);
     }
 
     @Test

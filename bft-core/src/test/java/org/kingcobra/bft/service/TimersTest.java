@@ -15,6 +15,7 @@ import java.time.ZoneId;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -43,10 +45,12 @@ class TimersTest {
     }
 
     private static final class Billing {
+        final Definition service;
         final ServiceZone zone;
         final LeasedMap<String, String> leases;
 
         Billing(Definition service, TimersTest test) {
+            this.service = service;
             zone = service.zone("Europe/Zurich", ZURICH);
             leases = service.leasedMap(
                     "leases",
@@ -102,9 +106,18 @@ class TimersTest {
         group.execute(
                         ServiceHarness.identity("replica 0"),
                         CoreCommands.TAG,
-                        CoreCommands.clockReading(Invocation.micros(START.plusMillis(millis)), /* isRunning= */ true))
+                        CoreCommands.clockReading(
+                                Invocation.micros(START.plusMillis(millis)), /* periodMicros= */ 200_000))
                 .orThrow();
         return runs.size();
+    }
+
+    /** The same after readings every ten seconds, so that no outage comes before it. */
+    private int runsUntil(long millis) {
+        for (long at = Duration.between(START, group.agreedTime()).toMillis() + 10_000; at < millis; at += 10_000) {
+            runsAt(at);
+        }
+        return runsAt(millis);
     }
 
     private void assertRuns(String... expected) {
@@ -152,18 +165,55 @@ class TimersTest {
     }
 
     @Test
-    void anOutageLengthensADelayByFiveSecondsAndKeepsTheOrder() {
+    void anOutageStopsADelayButNotTheCalendar() {
         act(call -> call.after(Duration.ofSeconds(3), new Due("after ")));
         act(call -> call.at(START.plusSeconds(4), new Due("at ")));
         runsAt(3_600_000);
-        assertRuns("at 2027-03-26T13:00:04+01:00", "after 2027-03-26T13:00:08+01:00");
+        assertRuns("at 2027-03-26T13:00:04+01:00");
+        group = group.restoredCopy();
+        assertEquals(List.of(0, 0, 1), List.of(runsAt(3_600_500), runsAt(3_603_499), runsAt(3_603_500)));
+    }
+
+    @Test
+    void aDelayKeepsItsRestThroughSeveralOutages() {
+        act(call -> ids.add(call.after(Duration.ofMinutes(30), new Due(""))));
+        for (int outage = 0; outage < 2; outage++) {
+            group.advance(Duration.ofMinutes(10));
+            group.advanceTo(group.agreedTime().plus(Duration.ofHours(1)));
+        }
+        act(call -> assertEquals(Duration.ofMinutes(20), call.runningTime()));
+        assertEquals(
+                Optional.of(START.plus(Duration.ofMinutes(150))),
+                billing().service.dueTime(ids.get(0)));
+        group.advance(Duration.ofHours(1));
+        assertRuns("2027-03-26T15:30+01:00");
+        assertEquals(Optional.empty(), billing().service.dueTime(ids.get(0)));
+    }
+
+    @Test
+    void aDelayThatALateTimerSetsStartsAtThePresent() {
+        handler = call -> call.after(Duration.ofMinutes(10), new Due("next "));
+        act(call -> call.at(START.plusSeconds(60), new Due("")));
+        group.advanceTo(START.plusSeconds(3_600));
+        group.advance(Duration.ofMinutes(10));
+        assertRuns("2027-03-26T13:01+01:00", "next 2027-03-26T14:10+01:00");
+    }
+
+    @Test
+    void aLeaseOutlastsAnOutage() {
+        act(call -> billing().leases.open("desk", "", call, Refusal.NO, Refusal.NO));
+        group.advanceTo(START.plusSeconds(3_600));
+        group.advance(Duration.ofSeconds(63));
+        assertRuns();
+        group.advance(Duration.ofSeconds(1));
+        assertRuns("desk");
     }
 
     @Test
     void aLongDelayAssumesTheGreatestAgeAndCanBeCancelledMeanwhile() {
         act(call -> ids.add(call.after(Duration.ofHours(1), new Due(""))));
         act(call -> call.after(Duration.ofHours(1), new Due("")));
-        assertEquals(List.of(0, 0), List.of(runsAt(200), runsAt(3_604_999)));
+        assertEquals(List.of(0, 0), List.of(runsAt(200), runsUntil(3_604_999)));
         act(call -> call.cancel(ids.get(0)));
         assertEquals(1, runsAt(3_605_000));
     }
@@ -173,7 +223,7 @@ class TimersTest {
         act(call -> billing().leases.open("desk", "", call, Refusal.NO, Refusal.NO));
         runsAt(500);
         act(call -> billing().leases.use("desk", call));
-        assertEquals(List.of(0, 0, 1), List.of(runsAt(2_000), runsAt(65_999), runsAt(66_000)));
+        assertEquals(List.of(0, 0, 1), List.of(runsAt(2_000), runsUntil(65_999), runsAt(66_000)));
     }
 
     @Test
@@ -186,6 +236,18 @@ class TimersTest {
         group.advance(Duration.ofDays(1));
         assertRuns("2027-03-26T13:00:01+01:00");
         assertEquals(7, group.refusedTimers().size());
+    }
+
+    @Test
+    void aTemporaryRefusalThatLastsCountsAsAFailure() {
+        handler = call -> call.require(false, Refusal.NOT_YET);
+        act(call -> call.after(Duration.ZERO, new Due("")));
+        for (int failures : List.of(0, 11)) {
+            group.advance(Duration.ofMinutes(10));
+            assertEquals(
+                    failures,
+                    group.unwrap(BatchExecutor.class).queueHeads().get(0).failures());
+        }
     }
 
     @Test
@@ -233,7 +295,7 @@ class TimersTest {
     @Test
     void aLaterTimerDoesNotOvertakeMissedDates() {
         every(billing().zone.daily(LocalTime.MIDNIGHT));
-        act(call -> call.after(Duration.ofDays(2), new Due("end ")));
+        act(call -> call.at(START.plus(Duration.ofDays(2)), new Due("end ")));
         group.advanceTo(START.plus(Duration.ofDays(3)));
         assertRuns(
                 "2027-03-27T00:00+01:00",
@@ -247,7 +309,7 @@ class TimersTest {
         handler = call -> runs.add(call.now() + " " + call.lateness());
         act(call -> {
             assertEquals(Duration.ZERO, call.lateness());
-            call.after(Duration.ofMinutes(30), new Due(""));
+            call.at(START.plus(Duration.ofMinutes(30)), new Due(""));
         });
         group.advanceTo(START.plus(Duration.ofMinutes(90)));
         assertRuns("2027-03-26T12:30:00Z PT1H", "2027-03-26T13:30+01:00");
@@ -259,7 +321,7 @@ class TimersTest {
         act(call -> call.at(START.plusSeconds(65), new Due("")));
         act(call -> call.at(START.plusSeconds(67), new Due("")));
         runsAt(2_000);
-        runsAt(3_600_000);
+        runsUntil(70_000);
         assertRuns("2027-03-26T13:01:05+01:00", "desk", "2027-03-26T13:01:07+01:00");
     }
 

@@ -146,23 +146,6 @@ class LeasesTest {
     }
 
     @Test
-    void aLeaseFromBeforeTheFirstAgreedTimeDoesNotExpireAtOnce() {
-        fillByOtherClients(0);
-
-        assertEquals(List.of(), leases.expired(5_000, 10));
-        assertEquals(List.of(), leases.expired(5_999, 10));
-        assertEquals(4, leases.expired(6_000, 10).size());
-    }
-
-    @Test
-    void aLeaseFromBeforeTheFirstAgreedTimeIsNoLongerDueAfterAnyTime() {
-        open("alice", ALICE, 0);
-
-        assertEquals(List.of(), leases.expired(1, 10));
-        assertEquals(1_001, leases.nextExpiryMicros());
-    }
-
-    @Test
     void aKeyWithALeaseCannotOpenAnother() {
         open("alice", ALICE, 0);
 

@@ -154,16 +154,16 @@ class EventNetServiceTest {
 
     @Test
     void netsAreLimitedAndUnusedOnesYieldButNeverExpire() {
-        replica.advanceTo(DAY_MICROS);
+        replica.runTo(DAY_MICROS);
         IntStream.range(0, 64)
                 .forEach(i -> call(i < 8 ? ALICE : ServiceHarness.identity("owner " + i / 8), create("n" + i)));
         refused(EventNetStatus.NET_QUOTA_EXHAUSTED, ALICE, create("more"));
         refused(EventNetStatus.TOO_MANY_NETS, BOB, create("more"));
-        replica.advanceTo(3 * DAY_MICROS);
+        replica.runTo(3 * DAY_MICROS);
         call(ALICE, append(0));
         call(BOB, create("more"));
         refused(EventNetStatus.NET_UNKNOWN, ALICE, new DeleteNet(new NetId(2)));
-        replica.advanceTo(400 * DAY_MICROS);
+        replica.runTo(400 * DAY_MICROS);
         call(ALICE, new DeleteNet(new NetId(3)));
         call(ALICE, append(0));
     }

@@ -12,6 +12,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.FusionState.OpenKey;
 import org.kingcobra.fusion.service.FusionState.RoundKey;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
 
@@ -95,6 +96,10 @@ record Channel(FusionConfig config, Digest digest, List<Integer> byKey, List<Int
 
     RoundKey round(long round) {
         return new RoundKey(name(), round);
+    }
+
+    OpenKey open(long round) {
+        return new OpenKey(name(), config.epoch(), round);
     }
 
     /** The key of a sensor's record. */

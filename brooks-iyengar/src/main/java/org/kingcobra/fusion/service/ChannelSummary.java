@@ -13,7 +13,8 @@ import org.kingcobra.fusion.service.ChannelRules.CloseRule;
  *
  * @param channel its full name
  * @param configured when it got its present rules
- * @param lastFused the {@linkplain ClosedRound#time time} of the last round that gave a value
+ * @param lastFused the {@linkplain ClosedRound#time time} of the last round that gave a value, or that has one and
+ *     waits for the grace of empty rounds
  * @param isDetectionOff whether too few sensors are included to compare them, or too few reported in each of the last
  *     {@value SensorRecord#SILENT_ROUNDS} rounds
  */

@@ -3,12 +3,18 @@ package org.kingcobra.fusion.service;
 import java.util.function.Consumer;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.SetHalfWidth;
+import org.kingcobra.fusion.service.FusionState.EndedEpoch;
+import org.kingcobra.fusion.service.FusionState.OpenKey;
+import org.kingcobra.fusion.service.FusionState.OpenRound;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
+import org.kingcobra.fusion.service.FusionState.Timing;
 
 /** Creates, changes and deletes channels. A channel belongs to the service or the client that created it. */
 final class Channels {
@@ -20,16 +26,22 @@ final class Channels {
 
     FusionConfig create(CreateChannel create, Invocation call) {
         String name = ChannelNames.resolve(create.channel(), call);
-        call.require(!state.channels.contains(name), FusionStatus.CHANNEL_EXISTS);
+        call.require(
+                !state.channels.contains(name) && !state.timers.isUsedByAnother(name, call),
+                FusionStatus.CHANNEL_EXISTS);
         Channel channel = nextEpoch(name, create.rules(), call);
         state.channels.put(name, channel);
-        state.beginEpoch(channel, call.now());
+        GraceClock clock = GraceClock.start(create.rules().closeRule(), call);
+        state.timings.put(name, new Timing(channel.config().epoch(), call.quotaAccount(), clock));
+        state.beginEpoch(channel, 0, call.now());
         return channel.config();
     }
 
     /**
-     * The readings of open rounds were signed under the old rules. They are dropped, which is held against nobody. The tests
-     * of all sensors start anew, because evidence under one tau need not be evidence under another.
+     * The readings of open rounds were signed under the old rules. Unless a round is complete or its period has ended,
+     * they are dropped, which
+     * is held against nobody. The tests of all sensors start anew, because evidence under one tau need not be
+     * evidence under another.
      */
     FusionConfig reconfigure(ReconfigureChannel reconfigure, Invocation call) {
         Channel old = state.owned(reconfigure.channel(), call);
@@ -41,10 +53,10 @@ final class Channels {
                 FusionStatus.PERIOD_IS_FIXED,
                 FusionReason.PERIOD_FIXED.with());
         Channel channel = nextEpoch(old.name(), reconfigure.rules(), call).withExclusionsOf(old);
-        state.dropOpenRounds(old, call::cancel);
+        long from = endEpoch(old, call);
         store(channel, call);
         restartTests(old, channel);
-        state.beginEpoch(channel, call.now());
+        state.beginEpoch(channel, from, call.now());
         return channel.config();
     }
 
@@ -84,14 +96,51 @@ final class Channels {
         }
     }
 
+    /** A listener that deletes its channel can hear further rounds, so a service may repeat a deletion. */
     void delete(DeleteChannel delete, Invocation call) {
-        state.remove(state.owned(delete.channel(), call), call::cancel);
+        String name = ChannelNames.resolve(delete.channel(), call);
+        if (call.callerName().isPresent()
+                && call.callerName().equals(ChannelNames.serviceOf(name))
+                && !state.channels.contains(name)) {
+            return;
+        }
+        Channel channel = state.owned(delete.channel(), call);
+        var unusedRound = call.withoutQuota(() -> endEpoch(channel, call));
+        state.remove(channel);
+    }
+
+    /** Leaves the open rounds to the channel's timer. Returns the round after the last one whose period has ended, or 0. */
+    private long endEpoch(Channel old, Invocation call) {
+        CloseRule rule = old.rules().closeRule();
+        MapRange<OpenKey, OpenRound> open = state.openRounds(old);
+        if (!rule.hasPeriod() || open.isEmpty()) {
+            open.clear();
+            return 0;
+        }
+        long account = state.timing(old).account();
+        EndedEpoch ended = new EndedEpoch(old, account, rule.roundAt(GraceClock.present(call)));
+        state.endedEpochs.put(old.config().epoch(), ended);
+        state.timers.set(old.name(), account, call.now(), call);
+        return open.reversed()
+                .entries()
+                .filter(entry -> ended.closes(entry.getKey(), entry.getValue()))
+                .findFirst()
+                .map(last -> last.getKey().round() + 1)
+                .orElse(0L);
     }
 
     /** Deletes a channel that is charged to a former party, unless a service owns it and so relies on it. */
     void free(Channel channel, Consumer<TimerId> cancel) {
         if (channel.config().service().isEmpty()) {
-            state.remove(channel, cancel);
+            MapRange<OpenKey, OpenRound> open = state.openRounds(channel);
+            open.keys().limit(FusionLimits.openRoundsMax(channel.sensorCount())).forEach(state.rounds::remove);
+            if (!open.isEmpty()) { // The channel's timer drops the rest.
+                long account = state.timing(channel).account();
+                state.endedEpochs.put(channel.config().epoch(), new EndedEpoch(channel, account, 0));
+            } else if (state.rounds.withPrefix(channel.name()).isEmpty()) {
+                state.timers.clear(channel.name(), cancel);
+            }
+            state.remove(channel);
         }
     }
 

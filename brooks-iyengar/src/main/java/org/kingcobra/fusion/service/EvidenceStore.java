@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
@@ -38,17 +37,17 @@ final class EvidenceStore {
         records.put(sensor, record);
     }
 
-    /** Stores the evidence, and broadcasts the accusation. */
-    void accuse(Channel channel, SensorKey sensor, SensorEvidence found, Invocation call) {
+    /** Stores the evidence, and returns the accusation. */
+    SensorAccused accuse(Channel channel, SensorKey sensor, SensorEvidence found) {
         evidence.put(new Key(sensor, found.kind()), found);
-        call.broadcast(new SensorAccused(
+        return new SensorAccused(
                 channel.name(),
                 channel.config().owner(),
                 found.round(),
                 sensor.sensor(),
                 found.kind(),
                 found.kind().evidenceClass(),
-                found.bytes()));
+                found.bytes());
     }
 
     /** The newest of each kind, proofs first. */

@@ -15,7 +15,7 @@ final class FusionLimits {
 
     static final long ROUND_MAX = 1L << 62;
 
-    /** The longest period, and the longest grace. */
+    /** The longest period, the longest grace, and the most that outages add to a grace. */
     static final Duration SPAN_MAX = Duration.ofDays(7);
 
     /** A round takes readings this long before it begins, because agreed time may lag so far behind a correct clock. */
@@ -41,6 +41,9 @@ final class FusionLimits {
     static final int OPEN_READINGS_PER_CHANNEL = 4_096;
 
     static final int OPEN_ROUNDS_MAX = 256;
+
+    /** This many rounds of each channel may wait for its service, even if other accounts have filled the storage. */
+    static final int UNHEARD_ROUNDS_MIN = 256;
 
     /** A timer or a submission closes no further round after this many sensors times rounds. That leaves work for accusations. */
     static final int READINGS_CLOSED_AT_ONCE = 1_024;
@@ -82,7 +85,7 @@ final class FusionLimits {
         return Math.max(KEPT_RESULTS_MIN, Math.min(KEPT_RESULTS_MAX, readings / sensors));
     }
 
-    /** How many rounds of a channel with a period can be open. They close a few at a time. */
+    /** How many rounds of a channel with a period its grace may cover. The storage quota limits overdue rounds. */
     static int openPeriodsMax(int sensors) {
         return Math.min(OPEN_ROUNDS_MAX, STORED_READINGS_PER_CHANNEL / sensors);
     }

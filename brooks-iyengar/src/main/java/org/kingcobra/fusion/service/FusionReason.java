@@ -18,6 +18,8 @@ enum FusionReason implements Reason {
             + " channel. A service must write /NAME for a client's channel"),
     ALL_EXCLUDED("all sensors would be excluded: include another one first, or delete the channel"),
     HALF_WIDTH_RANGE("expected a half-width from {0} to {1}, got {2}"),
+    ROUNDS_UNHEARD(
+            "rounds that the service {0} has not heard fill its storage quota: send the reading again later, and check its listener if this lasts"),
     ;
 
     private final String sentence;

@@ -2,6 +2,7 @@ package org.kingcobra.fusion.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.apiguardian.api.API;
@@ -55,7 +56,8 @@ public final class FusionRequests {
     }
 
     /**
-     * Starts the next epoch of a channel, with the same period. Open rounds lose their readings, all alarms end, and exclusions stay.
+     * Starts the next epoch of a channel, with the same period. Rounds whose period has ended close under the old rules,
+     * and other open rounds lose their readings. All alarms end, and exclusions stay.
      *
      * @param channel the channel's name
      * @param rules the settings that replace all present ones
@@ -96,13 +98,39 @@ public final class FusionRequests {
     public record IncludeSensor(String channel, String sensor) implements Command<Done> {}
 
     /**
-     * Deletes a channel with its rounds and records, and frees their storage. Open rounds get no result, even if they are
-     * overdue. A service that needs those results should delete the channel in a timer that is due after them.
+     * Deletes a channel with its rounds and records, and frees their storage. Rounds that have ended or are complete still
+     * close, and other open rounds get no result. So the owner's listener can hear rounds after the deletion. They come
+     * before those of a new channel of this name, and have a lower {@link ClosedRound#epoch}.
+     *
+     * <p>A service may repeat a deletion: if its namespace has no such channel, the command has no effect.
      *
      * @param channel the channel's name
      */
     @API(status = API.Status.STABLE)
     public record DeleteChannel(String channel) implements Command<Done> {}
+
+    /**
+     * Tests whether the owner's listeners have heard all rounds that begin before a time, and no such round can follow. The
+     * answer is false during their grace, and while a listener fails. Then ask again in a later timer.
+     *
+     * <p>For a channel that does not exist, the answer is true once no round of that name waits.
+     *
+     * @param channel the short name of one of the caller's channels
+     * @param before an exclusive bound on {@link ClosedRound#time}
+     */
+    @API(status = API.Status.STABLE)
+    public record HasHeardRounds(String channel, Instant before) implements Command<Boolean> {
+        /**
+         * Checks the values.
+         *
+         * @param channel the channel's short name
+         * @param before a time from 1970 on
+         */
+        public HasHeardRounds {
+            NameValidator.check(channel);
+            checkArgument(!before.isBefore(Instant.EPOCH), "expected a time from 1970 on, got %s", before);
+        }
+    }
 
     /**
      * Submits readings of the client as a sensor. The first reading for a round stands. Another one is refused, but is

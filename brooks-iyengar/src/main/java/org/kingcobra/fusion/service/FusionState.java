@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
@@ -15,13 +14,15 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionWorkspace;
 
 /** The state of the service: configurations, open rounds, kept results and the evidence book. */
 final class FusionState {
     record RoundKey(String channel, long round) {}
+
+    /** The rounds of an ended epoch sort before those of a later channel of the same name, and so close first. */
+    record OpenKey(String channel, long epoch, long round) {}
 
     /** A sensor by its key, which stays the same when a reconfiguration moves its index. */
     record SensorKey(String channel, ClientId sensor) {}
@@ -38,8 +39,14 @@ final class FusionState {
         }
     }
 
-    /** A round that has taken readings and is not closed. They are sorted by the index of their sensor. */
-    record OpenRound(List<KeptReading> readings) {}
+    /**
+     * A round that has taken readings and is not closed.
+     *
+     * @param readings sorted by the index of their sensor
+     * @param changed when the last one arrived
+     * @param sender the client that sent it, and is charged if a timer closes the round
+     */
+    record OpenRound(List<KeptReading> readings, Instant changed, ClientId sender) {}
 
     /**
      * The progress of a channel.
@@ -50,16 +57,23 @@ final class FusionState {
      */
     record Progress(long nextRound, int keptRounds, int undetectedRounds, ChannelSummary summary) {}
 
-    /** The timer that closes a channel's lowest open round. */
-    record RoundTimer(long round, TimerId id) {}
+    /** The epoch in which a channel was created, its creator's storage account, and its clock. */
+    record Timing(long firstEpoch, long account, GraceClock clock) {}
+
+    /** The rules of open rounds whose channel was deleted or reconfigured, and the first round that had not ended then. */
+    record EndedEpoch(Channel channel, long account, long firstNotEnded) {
+        boolean closes(OpenKey key, OpenRound open) {
+            return key.round() < firstNotEnded || Rounds.isComplete(channel, open);
+        }
+    }
 
     final Definition service;
     final ServiceMap<String, Channel> channels;
-    final ServiceMap<RoundKey, OpenRound> rounds;
-
-    /** The one timer of each channel that has a period and an open round. */
-    final ServiceMap<String, RoundTimer> deadlines;
-
+    final ServiceMap<String, Timing> timings;
+    final ServiceMap<Long, EndedEpoch> endedEpochs;
+    final ServiceMap<OpenKey, OpenRound> rounds;
+    final RoundTimers timers;
+    final RoundOutbox outbox;
     final ServiceMap<RoundKey, KeptRound> results;
     final EvidenceStore book;
     final ChannelHealthScanner summaries;
@@ -71,8 +85,11 @@ final class FusionState {
     FusionState(Definition service) {
         this.service = service;
         progress = service.map("progress", String.class, Progress.class);
-        rounds = service.map("open-rounds", RoundKey.class, OpenRound.class);
-        deadlines = service.map("deadlines", String.class, RoundTimer.class);
+        timings = service.map("timings", String.class, Timing.class);
+        endedEpochs = service.map("ended-epochs", Long.class, EndedEpoch.class);
+        rounds = service.map("open-rounds", OpenKey.class, OpenRound.class);
+        timers = new RoundTimers(service);
+        outbox = new RoundOutbox(service);
         results = service.map("results", RoundKey.class, KeptRound.class);
         book = new EvidenceStore(service);
         channels = service.map("channels", String.class, Channel.class);
@@ -98,10 +115,10 @@ final class FusionState {
         return channel;
     }
 
-    /** Removes a channel, and all that is kept of it. */
-    void remove(Channel channel, Consumer<TimerId> cancel) {
+    /** Removes a channel, and all that is kept of it except open and unheard rounds. */
+    void remove(Channel channel) {
         channels.remove(channel.name());
-        dropOpenRounds(channel, cancel);
+        timings.remove(channel.name());
         results.withPrefix(channel.name()).clear();
         for (int sensor = 0; sensor < channel.sensorCount(); sensor++) {
             book.forget(channel.key(sensor));
@@ -109,13 +126,16 @@ final class FusionState {
         progress.remove(channel.name());
     }
 
-    void dropOpenRounds(Channel channel, Consumer<TimerId> cancel) {
-        rounds.withPrefix(channel.name()).clear();
-        deadlines.remove(channel.name()).map(RoundTimer::id).ifPresent(cancel);
+    MapRange<OpenKey, OpenRound> openRounds(Channel channel) {
+        return rounds.withPrefix(channel.name(), channel.config().epoch());
+    }
+
+    Timing timing(Channel channel) {
+        return timings.get(channel.name()).orElseThrow();
     }
 
     /** A copy of the readings of an open round, by the index of their sensor. */
-    NavigableMap<Integer, KeptReading> readings(RoundKey key) {
+    NavigableMap<Integer, KeptReading> readings(OpenKey key) {
         NavigableMap<Integer, KeptReading> bySensor = new TreeMap<>();
         rounds.get(key).ifPresent(open -> open.readings().forEach(reading -> bySensor.put(reading.sensor(), reading)));
         return bySensor;
@@ -135,13 +155,14 @@ final class FusionState {
         return round < nextRound(channel) || results.contains(channel.round(round));
     }
 
-    /** Notes new rules, and permanently skips the rounds below their first one. */
-    void beginEpoch(Channel channel, Instant now) {
+    /** Notes new rules, and permanently skips the rounds below their first one and below the given one. */
+    void beginEpoch(Channel channel, long from, Instant now) {
         Optional<Progress> old = progress.get(channel.name());
         long next = firstOpen(
                 channel,
                 Math.max(
-                        old.map(Progress::nextRound).orElse(0L), channel.rules().firstRound()));
+                        old.map(Progress::nextRound).orElse(0L),
+                        Math.max(from, channel.rules().firstRound())));
         int kept = forgetOldest(channel, next, old.map(Progress::keptRounds).orElse(0));
         Optional<Instant> lastFused = old.flatMap(before -> before.summary().lastFused());
         List<SensorRecord> records = old.isEmpty() ? List.of() : book.records(channel);
@@ -153,7 +174,9 @@ final class FusionState {
         ClosedRound round = closed.round();
         results.put(channel.round(round.round()), closed);
         Progress old = progress(channel);
-        long next = channel.rules().closeRule().hasPeriod() ? round.round() + 1 : firstOpen(channel, old.nextRound());
+        long next = channel.rules().closeRule().hasPeriod()
+                ? Math.max(old.nextRound(), round.round() + 1)
+                : firstOpen(channel, old.nextRound());
         int kept = forgetOldest(channel, next, old.keptRounds() + 1);
         int undetected =
                 round.watch().isDetectionOff() ? Math.min(old.undetectedRounds() + 1, SensorRecord.SILENT_ROUNDS) : 0;
@@ -166,14 +189,21 @@ final class FusionState {
 
     /** Updates the summary after the sensors' records or exclusions have changed between two rounds. */
     void summarize(Channel channel) {
+        summarize(channel, progress(channel).summary().lastFused());
+    }
+
+    private void summarize(Channel channel, Optional<Instant> lastFused) {
         Progress old = progress(channel);
-        ChannelSummary summary = summary(
-                channel,
-                old.summary().configured(),
-                old.summary().lastFused(),
-                book.records(channel),
-                old.undetectedRounds());
+        ChannelSummary summary =
+                summary(channel, old.summary().configured(), lastFused, book.records(channel), old.undetectedRounds());
         progress.put(channel.name(), new Progress(old.nextRound(), old.keptRounds(), old.undetectedRounds(), summary));
+    }
+
+    /** A round with a value waits for the grace of empty rounds. The sensors work again, so the channel is not stale. */
+    void noteValue(Channel channel, Instant time) {
+        if (!progress(channel).summary().lastFused().equals(Optional.of(time))) {
+            summarize(channel, Optional.of(time));
+        }
     }
 
     private static ChannelSummary summary(

@@ -30,7 +30,7 @@ public enum FusionStatus {
     // One reading, or one round to be closed, in ascending gravity.
     /** The round takes no more readings: send values sooner, or lengthen the grace. */
     ROUND_CLOSED,
-    /** The round begins over five seconds after agreed time, or is beyond {@link ChannelRules#openRoundsMax}. */
+    /** The round begins over five seconds after agreed time, or too many rounds before it wait for the owner. */
     ROUND_TOO_FAR_AHEAD,
     /** The sensor has already submitted this interval. The repetition has no effect. */
     DUPLICATE,

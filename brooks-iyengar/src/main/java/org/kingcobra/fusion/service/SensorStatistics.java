@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.Outcome;
@@ -44,11 +43,15 @@ final class SensorStatistics {
     private final List<Map.Entry<Integer, ContractEvidence>> accused = new ArrayList<>();
     private List<String> newlyAlarmed = List.of();
 
-    SensorStatistics(FusionState state, Channel channel) {
+    SensorStatistics(FusionState state, Channel channel, List<SensorRecord> before) {
         this.book = state.book;
         this.channel = channel;
         this.scratch = state.scratch;
-        this.records = new ArrayList<>(book.records(channel));
+        this.records = new ArrayList<>(before);
+    }
+
+    Channel channel() {
+        return channel;
     }
 
     /** The record of each sensor after the rounds that were observed. */
@@ -192,18 +195,19 @@ final class SensorStatistics {
                 .toList();
     }
 
-    /** Stores the records, and accuses once for each alarm that was raised. */
-    void end(Invocation call) {
+    /** Stores the records, and returns an accusation for each alarm that was raised. */
+    List<SensorAccused> store() {
         for (int sensor = 0; sensor < records.size(); sensor++) {
             book.setRecord(channel.key(sensor), records.get(sensor));
         }
+        List<SensorAccused> accusations = new ArrayList<>();
         for (Map.Entry<Integer, ContractEvidence> alarm : accused) {
             ContractEvidence evidence = alarm.getValue();
-            book.accuse(
+            accusations.add(book.accuse(
                     channel,
                     channel.key(alarm.getKey()),
-                    new SensorEvidence(AccusationKind.BROKEN_CONTRACT, evidence.round(), evidence.encode()),
-                    call);
+                    new SensorEvidence(AccusationKind.BROKEN_CONTRACT, evidence.round(), evidence.encode())));
         }
+        return accusations;
     }
 }

@@ -128,6 +128,7 @@ class ChannelsTest {
         assertTrue(rig.execute(OUTSIDER, new DeleteChannel(ROOM)).is(FusionStatus.NOT_THE_OWNER));
         assertTrue(rig.execute(OWNER, new DeleteChannel("nowhere")).is(FusionStatus.UNKNOWN_CHANNEL));
         assertTrue(rig.execute(OWNER, new DeleteChannel(ROOM)).isDone());
+        rig.harness.advance(Duration.ofMillis(1));
         assertEquals(before, contents());
         rig.harness.advanceTo(2 * DAY_MICROS);
     }

@@ -203,7 +203,9 @@ class OwnershipTest {
         inFleet(new CreateChannel("truck", rules));
         send("truck", 0, 30, 30, 30);
         send("rival/truck", 0, 20, 20, 20);
+        group.advance(Duration.ofSeconds(1));
         send(TRUCK, 0, 4, 4, 4);
+        group.advance(Duration.ofSeconds(1));
         assertEquals(List.of("rival truck 20", "fleet truck 4"), heard);
     }
 
@@ -239,11 +241,11 @@ class OwnershipTest {
     }
 
     @Test
-    void aListenerThatDeletesItsChannelHearsNoFurtherRound() {
+    void aListenerThatDeletesItsChannelHearsNoRoundThatWasStillOpen() {
         inFleet(new CreateChannel("truck", rules));
         send(TRUCK, 0, 4, 4);
         group.advance(Duration.ofMinutes(1));
-        send(TRUCK, 1, 5, 5, 5);
+        send(TRUCK, 1, 5, 5);
         onRound = call -> call.call(new DeleteChannel("truck"));
         group.advance(Duration.ofMinutes(5));
         assertEquals(List.of("fleet truck 4"), heard);

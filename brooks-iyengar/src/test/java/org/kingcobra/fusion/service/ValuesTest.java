@@ -69,7 +69,7 @@ class ValuesTest {
     private ClosedRound round(String... values) {
         send(values);
         now = now.plusSeconds(60);
-        rig.harness.advanceTo(now.plusSeconds(10));
+        rig.harness.runTo(now.plusSeconds(10));
         return owner.call(new GetLatest(ROOM, 1, Optional.empty())).get(0);
     }
 

@@ -94,19 +94,22 @@ class ColdChainExampleIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ColdChainTest", "BacklogTest", "RealGroupTest"})
+    @ValueSource(strings = {"ColdChainTest", "BacklogTest", "PayoutTest", "RealGroupTest"})
     void itsTestsPass(String test) throws ClassNotFoundException {
         example.assertPasses("com.example.coldchain." + test);
     }
 
     @Test
-    void theServiceHasAtMost150Lines() throws IOException {
-        assertTrue(Files.readAllLines(SERVICE).size() <= 150);
+    void theServiceHasAtMost180Lines() throws IOException {
+        assertTrue(Files.readAllLines(SERVICE).size() <= 180);
     }
 
     @Test
     void theTutorialQuotesTheSources() throws IOException {
-        String sources = (Files.readString(SERVICE) + Files.readString(TEST)).replaceAll("\\s", "");
+        String sources = (Files.readString(SERVICE)
+                        + Files.readString(TEST)
+                        + Files.readString(TEST.resolveSibling("PayoutTest.java")))
+                .replaceAll("\\s", "");
         List<String> blocks = Pattern.compile("(?s)```java\n(.*?)```")
                 .matcher(Files.readString(TUTORIAL))
                 .results()

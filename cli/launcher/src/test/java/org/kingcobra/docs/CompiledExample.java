@@ -65,7 +65,9 @@ final class CompiledExample implements AutoCloseable {
                         new TestExecutionListener() {
                             @Override
                             public void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
-                                warnings.add(entry);
+                                if (!entry.getKeyValuePairs().containsKey("cost")) {
+                                    warnings.add(entry);
+                                }
                             }
                         });
         TestExecutionSummary summary = listener.getSummary();

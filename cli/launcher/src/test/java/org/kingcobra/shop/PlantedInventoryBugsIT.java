@@ -65,7 +65,7 @@ class PlantedInventoryBugsIT {
     /** Only the first of several holds on the same goods gets a timer. */
     @Test
     void aLostDeadline() throws Exception {
-        plant(DEADLINE, "stockOf(reserve.sku()).held() > 0 ? new TimerId(0, 0) : " + DEADLINE);
+        plant(DEADLINE, "stockOf(reserve.sku()).held() > 0 ? new TimerId(0) : " + DEADLINE);
 
         assertReport(
                 "test-invariant: .*\\n.*when all timers were due: expected: <0>",
@@ -78,8 +78,8 @@ class PlantedInventoryBugsIT {
         plant(DEADLINE, "call.at(java.time.Instant.now().plus(reserve.time()), new Deadline(id));");
 
         assertReport(
-                "correct-replies: .*\\nReserve\\[sku=.* is answered with Hold\\[",
-                "only the replica has:\\s+inventory holds.*\\s+inventory timer at .*: Deadline\\[");
+                "agreement: .*\\nthe replica's state of inventory differs",
+                "only the replica has:\\s+inventory timer at .*: Deadline\\[");
     }
 
     /** The hash codes of enum constants are equal within one class loader, so this needs a loader for each replica. */

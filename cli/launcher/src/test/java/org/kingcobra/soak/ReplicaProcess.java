@@ -40,15 +40,17 @@ final class ReplicaProcess {
     }
 
     void start(int heapMebibytes) throws IOException {
-        process = ChildJvm.plain(JAVA_OPTIONS)
-                .with("-Xmx" + heapMebibytes + "m")
-                .command(
+        start(ChildJvm.plain(JAVA_OPTIONS).with("-Xmx" + heapMebibytes + "m"), VersionedRows.class.getName());
+    }
+
+    void start(ChildJvm jvm, String service) throws IOException {
+        process = jvm.command(
                         Launcher.class,
                         "replica",
                         "--config=" + config,
                         "--id=" + id,
                         "--monitor=" + monitor,
-                        "--service=" + VersionedRows.class.getName())
+                        "--service=" + service)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();

@@ -1,4 +1,4 @@
-/** The soak test of a large, busy group of replica processes. */
+/** Long tests of replica processes: a large, busy group, and disputes across outages. */
 @NullMarked
 package org.kingcobra.soak;
 

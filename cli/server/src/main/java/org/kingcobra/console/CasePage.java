@@ -53,10 +53,10 @@ final class CasePage {
                 Html.fact(
                         "Waits for",
                         Html.of(
-                                "{}: {}<small>until {}</small>",
+                                "{}: {}<small>{}</small>",
                                 CaseSection.step(open),
                                 names.list(open.awaited()),
-                                open.deadline())),
+                                CaseSection.timeLimit(open))),
                 Html.fact("Claimant", names.of(matter.claimant())),
                 verdicts.hearing(matter, open.panels()));
     }

@@ -79,7 +79,13 @@ final class CaseSection {
                                         Html.quoted(matter.subject())),
                                 names.of(matter.accused()),
                                 names.of(matter.claimant()),
-                                Html.of("{}<small>until {}</small>", step(open), open.deadline()))));
+                                Html.of("{}<small>{}</small>", step(open), timeLimit(open)))));
+    }
+
+    static Html timeLimit(CourtCase open) {
+        return open.phase() == CourtCase.Phase.WAITING
+                ? Html.of("without a time limit")
+                : Html.of("until {}", open.deadline());
     }
 
     static String step(CourtCase open) {
@@ -89,6 +95,7 @@ final class CaseSection {
             case ACCUSED_NONCE -> "the nonce of the accused";
             case SEAL -> arbiters(open) + " to vote";
             case REVEAL -> arbiters(open) + " to reveal a vote";
+            case WAITING -> open.awaited().isEmpty() ? "further arbiters" : arbiters(open) + ", for a majority";
             case APPEAL -> "the loser's appeal";
         };
     }

@@ -88,7 +88,7 @@ final class ChannelPage {
                         .map(warning -> Html.of(
                                 "<p class='warning'><span><b>This channel is stale:</b> {}. {}</span></p>",
                                 warning.reason(),
-                                warning.kind().advice())),
+                                health.advice(warning.kind()))),
                 parts.values(channel),
                 Html.pager(
                         path(config.channel()),

@@ -133,7 +133,14 @@ public record ConsoleSnapshot(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                new ServiceHealth(Instant.EPOCH, names, Optional.empty(), List.of(), Optional.empty(), List.of()),
+                new ServiceHealth(
+                        Instant.EPOCH,
+                        names,
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty(),
+                        WaitingWork.NONE,
+                        List.of()),
                 List.of(),
                 Optional.empty(),
                 Optional.empty());

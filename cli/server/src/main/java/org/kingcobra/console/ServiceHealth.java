@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.internal.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ServiceWarning.Kind;
 import org.kingcobra.console.ServiceWarning.Owner;
@@ -49,6 +50,7 @@ public record ServiceHealth(
         Optional<ChannelOverview> channels,
         List<TypeSupply> types,
         Optional<List<MemberRecord>> members,
+        WaitingWork waiting,
         List<ServiceWarning> detections) {
     private static final Set<Kind> FUSION_KINDS = Sets.immutableEnumSet(
             Kind.STALE_CHANNEL,
@@ -79,10 +81,11 @@ public record ServiceHealth(
                 overview.channels,
                 overview.types,
                 overview.members,
+                overview.waiting,
                 DetectionReader.read(source, overview));
     }
 
-    /** Leaves out the detections, which have their own sections in the console. It takes two queries, and one for each page of types and of members. */
+    /** Leaves out the detections, which have their own sections in the console. It takes four queries, and one for each page of types and of members. */
     static ServiceHealth readOverview(QuerySource source, Map<ClientId, String> names, Instant now) {
         return new ServiceHealth(
                 now,
@@ -99,6 +102,7 @@ public record ServiceHealth(
                                 CourtLimits.LISTED_MEMBERS,
                                 Integer.MAX_VALUE,
                                 last -> new ListMembers(last.map(MemberRecord::key)))),
+                WaitingWork.read(source),
                 List.of());
     }
 
@@ -145,6 +149,7 @@ public record ServiceHealth(
         Predicate<ClientId> maySell = key -> members.isEmpty() || good.contains(key);
         return Streams.concat(
                         detections.stream(),
+                        waiting.warnings(now),
                         listedChannels().stream().filter(this::isStale).map(this::stale),
                         listedChannels().stream()
                                 .filter(ChannelSummary::isDetectionOff)
@@ -186,10 +191,14 @@ public record ServiceHealth(
                 .filter(member -> member.availability().attendance().isPresent())
                 .count();
         String are = count == 1 ? " is" : " are";
+        String servicesHave = Html.count(count, "service") + (count == 1 ? " has" : " have");
         String of = Html.number(count) + " of ";
         String atLeast = FUSION_KINDS.contains(kind) && mayOmitChannels() ? "At least " : "";
         return atLeast
                 + switch (kind) {
+                    case FAILING_HANDLER -> servicesHave + " a failing handler";
+                    case OVERDUE_WORK -> servicesHave + " overdue work";
+                    case WAITING_CASE -> servicesHave + " a case that waits for arbiters";
                     case STALE_CHANNEL -> of + Html.count(channelCount(), "channel") + are + " stale";
                     case TYPE_WITHOUT_SELLERS -> of + Html.count(types.size(), "type") + are + " without sellers";
                     case SILENT_ARBITER -> of + Html.count(arbiters, "arbiter") + are + " silent";
@@ -202,6 +211,22 @@ public record ServiceHealth(
                     case DETECTION_OFF ->
                         Html.count(count, "channel") + (count == 1 ? " has" : " have") + " detection off";
                 };
+    }
+
+    /** The operator's next step. Rounds that a failing listener has not heard can fill its service's storage quota. */
+    public String advice(Kind kind) {
+        String failing = waiting.failing().stream()
+                .map(LateWork::owner)
+                .filter(owner -> kind == Kind.STALE_CHANNEL && hasStaleChannel(owner))
+                .collect(Collectors.joining(", "));
+        return failing.isEmpty()
+                ? kind.advice()
+                : "First fix the failing handler of " + failing + ". Check the sensors if a channel stays stale.";
+    }
+
+    private boolean hasStaleChannel(String service) {
+        return listedChannels().stream()
+                .anyMatch(channel -> isStale(channel) && channel.service().equals(Optional.of(service)));
     }
 
     /** Whether three rounds in a row were due, and none has a value. A channel without a period is never stale. */

@@ -8,9 +8,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.service.ChannelSummary;
 
 /**
- * A finding of the standard services that an operator should know, although the replicas are healthy.
+ * A finding about the services that an operator should know, although the replicas are healthy.
  *
- * @param subject a channel's name, {@code CHANNEL/SENSOR}, a type's number, or a key in hexadecimal
+ * @param subject a service's or a channel's name, {@code CHANNEL/SENSOR}, a type's number, or a key in hexadecimal
  * @param name the subject for people. The owner of a channel or a type has chosen it, but a member never has
  * @param evidence empty if the warning accuses nobody
  * @param reason the offence, if there is evidence
@@ -19,6 +19,9 @@ public record ServiceWarning(
         Kind kind, String subject, String name, Owner owner, Optional<EvidenceClass> evidence, String reason) {
     /** The kinds of warnings. Their names are labels of a metric. */
     public enum Kind {
+        FAILING_HANDLER("It is retried until it succeeds: find the cause in a replica's log, and release a fix."),
+        OVERDUE_WORK("Its later timers wait too. If the delay grows, reduce the service's timers or their work."),
+        WAITING_CASE("The money stays locked: start or enrol arbiters, or let the authority decide."),
         STALE_CHANNEL("Check the sensors and their bridge."),
         TYPE_WITHOUT_SELLERS("Orders are refused: start a seller, or delete the type."),
         SILENT_ARBITER("Disputes require arbiters: run kingcobra arbiter."),
@@ -36,8 +39,12 @@ public record ServiceWarning(
             this.advice = advice;
         }
 
-        /** The operator's next step. */
-        public String advice() {
+        /** Whether the subject is a service. */
+        public boolean isOfAService() {
+            return this == FAILING_HANDLER || this == OVERDUE_WORK || this == WAITING_CASE;
+        }
+
+        String advice() {
             return advice;
         }
     }

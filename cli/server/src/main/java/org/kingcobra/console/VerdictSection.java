@@ -188,7 +188,9 @@ final class VerdictSection {
             case ABANDONED -> "abandoned by the claimant";
             case UPHELD -> "claim upheld" + tally(decision, Panel.Vote.UPHOLD);
             case REJECTED -> "claim rejected" + tally(decision, Panel.Vote.REJECT);
-            case UNDECIDED -> "undecided: neither side had a majority";
+            case AWARDED -> "claim awarded by the authority";
+            case DISMISSED -> "claim dismissed by the authority";
+            case SPLIT -> "split, with " + decision.claimantPercent() + " % for the claimant";
         };
     }
 

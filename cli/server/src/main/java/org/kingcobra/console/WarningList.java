@@ -31,7 +31,7 @@ final class WarningList {
                         warnings,
                         SHOWN,
                         some -> Html.of("<ul>{}</ul>", some.stream().map(this::line))),
-                kind.advice());
+                health.advice(kind));
     }
 
     private Html line(ServiceWarning warning) {

@@ -170,7 +170,7 @@ class ConsolePageTest {
     }
 
     @Test
-    void aQuietGroupCostsTwelveQueries() {
+    void aQuietGroupCostsFourteenQueries() {
         IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
 
         AtomicInteger queries = new AtomicInteger();
@@ -179,7 +179,7 @@ class ConsolePageTest {
         counted.read(NOW);
         queries.set(0);
         counted.read(NOW.plusSeconds(2));
-        assertEquals(12, queries.get());
+        assertEquals(14, queries.get());
     }
 
     @Test

@@ -8,8 +8,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands.DecideCase;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.client.Arbiter;
@@ -28,13 +30,15 @@ final class CourtPrograms {
     };
 
     private final Population population;
+    private final Client authority;
     private final CourtReader reader;
     private final Map<String, Litigant> litigants = new TreeMap<>();
     private final Map<ClientId, Supplier<CompletableFuture<Integer>>> programs = new TreeMap<>();
 
     CourtPrograms(Population population, ParticipantKeys participants) {
         this.population = population;
-        reader = new CourtReader(participants.client(ParticipantKeys.AUTHORITY));
+        authority = participants.client(ParticipantKeys.AUTHORITY);
+        reader = new CourtReader(authority);
         for (String name : population.arbiters()) {
             programs.put(
                     participants.id(name),
@@ -67,12 +71,15 @@ final class CourtPrograms {
         return Objects.requireNonNull(litigants.get(name), name);
     }
 
-    /** Lets all programs take their turns until each case has its verdict. */
+    /** Lets all programs take their turns until each case has its verdict. The authority dismisses a tied claim. */
     void sit() {
         for (List<ClientId> awaited = awaited(); !awaited.isEmpty(); awaited = awaited()) {
             List<Integer> taken = ParticipantKeys.together(
                     awaited, key -> Objects.requireNonNull(programs.get(key)).get());
             checkState(taken.stream().anyMatch(turns -> turns > 0), "the court waits in vain for %s", awaited);
+        }
+        for (CourtCase tied : reader.openCases(Integer.MAX_VALUE)) {
+            authority.call(new DecideCase(tied.number(), 0, "the arbiters are tied"));
         }
     }
 

@@ -63,7 +63,7 @@ record ServiceHost(
         return new ServiceHost(
                 Optional.empty(),
                 harness::client,
-                harness::advanceTo,
+                harness::runTo,
                 () -> harness.service(LedgerService.class).audit());
     }
 

@@ -21,6 +21,8 @@ public final class PaidInventory {
     /** The price of one unit, in the ledger's unit of value. */
     public static final long PRICE = 3;
 
+    private static final Duration RESERVATION_MAX = Duration.ofDays(30);
+
     public record Restock(String sku, int amount) implements Command<Done> {}
 
     public record Reserve(String sku, int amount, Duration time) implements Command<Reservation> {}
@@ -36,6 +38,7 @@ public final class PaidInventory {
     public enum Refusal {
         NOT_THE_SELLER,
         NOT_POSITIVE,
+        TOO_LONG,
         OUT_OF_STOCK,
         NO_SUCH_RESERVATION,
         NOT_YOURS
@@ -66,12 +69,15 @@ public final class PaidInventory {
 
     private Reservation reserve(Reserve reserve, Invocation call) {
         call.require(reserve.amount() > 0, Refusal.NOT_POSITIVE);
+        call.require(reserve.time().compareTo(Duration.ZERO) > 0, Refusal.NOT_POSITIVE);
+        call.require(reserve.time().compareTo(RESERVATION_MAX) <= 0, Refusal.TOO_LONG);
         call.require(stockOf(reserve.sku()).free() >= reserve.amount(), Refusal.OUT_OF_STOCK);
         change(reserve.sku(), -reserve.amount(), reserve.amount(), 0);
         // If the ledger refuses, such as with INSUFFICIENT_FUNDS, the line above is undone.
-        Money.Held paid = call.call(new Money.Hold(seller, PRICE * reserve.amount(), reserve.time()));
+        Money.Held paid = call.call(new Money.Hold(seller, PRICE * reserve.amount()));
         Reservation reservation = new Reservation(paid.escrow(), call.client(), reserve.sku(), reserve.amount());
         reservations.put(reservation.payment(), reservation);
+        // The escrow has no deadline of its own, so this timer must end it.
         call.after(reserve.time(), new Expired(reservation));
         return reservation;
     }

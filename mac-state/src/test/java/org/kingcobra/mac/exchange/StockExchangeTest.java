@@ -10,6 +10,7 @@ import static org.kingcobra.mac.exchange.LimitOrder.Validity.IMMEDIATE_OR_CANCEL
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
@@ -230,6 +232,21 @@ class StockExchangeTest {
         assertEquals(0, ledger().balance(ANN.id()));
         done(as(ANN).submit(new CancelOrder(id)));
         assertEquals(30, ledger().balance(ANN.id()));
+    }
+
+    @Test
+    void aBidThatTheAuthorityHasRefundedLeavesTheBookAndBlocksNoOther() {
+        open(9, 9);
+        List<String> reasons = new ArrayList<>();
+        as(ANN).on(Cancellation.class, cancelled -> reasons.add(cancelled.reason()));
+        done(buy(ANN, 3, 1));
+        done(buy(BOB, 2, 1));
+        as(ISSUER).call(new LedgerCommands.RefundEscrows(StockExchange.TAG, 1, 1));
+
+        assertEquals(BOB.id(), done(sell(ISSUER, 1, 1)).fills().get(0).owner());
+        assertEquals(List.of("ESCROW_UNKNOWN"), reasons);
+        assertEquals(15, ledger().balance(ANN.id()));
+        assertEquals(List.of(), as(ANN).call(new EscrowsOf(StockExchange.TAG, 0)));
     }
 
     @Test

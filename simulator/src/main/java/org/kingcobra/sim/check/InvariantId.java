@@ -21,7 +21,8 @@ public enum InvariantId {
     FAULTS_ARE_REPORTED(
             "a replica is reported if it equivocates, proposes a forged envelope, or sends a reply that f+1 contradict"),
     FUSION_IS_SOUND(
-            "a fused value is within the readings of the honest sensors, and holds the truth if all of them were received"),
+            "a fused value is within the readings of the honest sensors, and holds the truth if all of them were received;"
+                    + " a service hears its channel's rounds once each, in order, from its own queue"),
     BOUNDED_RESOURCES("other nodes cannot make a replica use unbounded memory or disk"),
     DETERMINISM("equal seeds give equal runs"),
     VOTES_ARE_KEPT(
@@ -50,7 +51,8 @@ public enum InvariantId {
     ONE_SNAPSHOT(
             "a lagging replica replays the log, and fetches a state only if its peers do not supply its next batch"),
     EVENTS_IN_ORDER("a subscriber gets true events in order, and each later event that it misses is reported as a gap"),
-    PEER_BUDGETS("a replica pauses a peer that floods it, and never a correct one");
+    PEER_BUDGETS("a replica pauses a peer that floods it, and never a correct one"),
+    NO_GAIN_BY_DELAY("an honest participant that acts within its running time gets what the rules promise");
 
     private final String statement;
 

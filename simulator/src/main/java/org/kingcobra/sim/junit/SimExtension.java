@@ -2,6 +2,7 @@ package org.kingcobra.sim.junit;
 
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
+import java.util.Optional;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
+import org.kingcobra.sim.service.TestCost;
 
 /** Gives a {@link SimTest} its {@link Sim}, and runs both stages after the method has returned. */
 final class SimExtension implements ParameterResolver, InvocationInterceptor {
@@ -36,6 +38,9 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
         invocation.proceed();
         SimTest test = context.getRequiredTestMethod().getAnnotation(SimTest.class);
         Sim sim = sim(context);
+        Optional<TestCost> cost = sim.hasTypedService()
+                ? Optional.of(TestCost.measure(sim.workload(), System::nanoTime))
+                : Optional.empty();
         try {
             ReportPage page = new ReportPage(described.toString());
             for (String line : new SimRuns(
@@ -46,6 +51,10 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
             }
         } finally {
             described.tearDown();
+            cost.map(TestCost::summary).ifPresent(line -> {
+                context.publishReportEntry("cost", line);
+                System.getLogger(SimTest.class.getName()).log(Level.INFO, described + ": " + line);
+            });
         }
     }
 

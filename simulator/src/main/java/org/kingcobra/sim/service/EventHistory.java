@@ -3,39 +3,29 @@ package org.kingcobra.sim.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
-import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** The events that the oracle's services have published, for {@link ServiceView#events}. */
 final class EventHistory {
-    /** A check may ask after every command, so an event is decoded only once. */
-    private static final class Event {
-        private final int position;
-        private final ByteString payload;
-        private @Nullable Object value;
-
-        Event(int position, ByteString payload) {
-            this.position = position;
-            this.payload = payload;
-        }
-
-        <E> E as(Class<E> type) {
-            if (!type.isInstance(value)) {
-                value = RecordCodec.of(type).readBack(payload);
-            }
-            return type.cast(value);
-        }
-    }
+    private record Event(int position, ByteString payload) {}
 
     private final SetMultimap<String, String> declared;
-    private final ListMultimap<String, Event> byName = LinkedListMultimap.create();
+    private final ListMultimap<String, Event> byName =
+            MultimapBuilder.linkedHashKeys().arrayListValues().build();
+    /** A check may ask after every command, so an event is decoded only once. */
+    private final Map<Class<?>, List<Object>> decoded = new LinkedHashMap<>();
+
     private final NavigableMap<Long, Integer> sizeAfterBatch = new TreeMap<>();
 
     /** @param declared as {@link RecordText#eventLayouts} */
@@ -58,11 +48,18 @@ final class EventHistory {
     }
 
     /** The events of a type among the first {@code count} events of all types. */
+    @SuppressWarnings("unchecked") // The codec of that type has decoded them.
     <E> List<E> first(int count, Class<E> type) {
-        return byName.get(declaredName(type)).stream()
-                .takeWhile(event -> event.position < count)
-                .map(event -> event.as(type))
-                .toList();
+        List<Event> events = byName.get(declaredName(type));
+        List<Object> values = decoded.computeIfAbsent(type, unused -> new ArrayList<>());
+        int end = events.size();
+        while (end > 0 && events.get(end - 1).position >= count) {
+            end--;
+        }
+        while (values.size() < end) {
+            values.add(RecordCodec.of(type).readBack(events.get(values.size()).payload));
+        }
+        return (List<E>) Collections.unmodifiableList(new ArrayList<>(values.subList(0, end)));
     }
 
     String declaredName(Class<?> type) {

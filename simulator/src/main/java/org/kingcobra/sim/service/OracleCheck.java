@@ -62,7 +62,7 @@ final class OracleCheck implements Check {
         } else if (event instanceof SimEvent.RunEnded ended
                 && firstState != null
                 && ended.unanswered().isEmpty()) {
-            oracle.finish(oracle::advanceTo, ServiceOracle.READINGS_MAX);
+            oracle.finishAlone();
         }
         if (oracle.hasFailed()) {
             Violation found = oracle.violation().orElseThrow();

@@ -13,7 +13,7 @@ import org.kingcobra.sim.random.RandomStream;
 /** Shows the oracle's state to simulated participants, and collects the commands that they send in one turn. */
 final class ParticipantTurn implements SimulatedParticipants.Turn {
     /** @param sender numbered as in {@link SequenceStep.Send} */
-    record Move(int sender, Command<?> command) {}
+    record Move(int sender, ClientId key, Command<?> command) {}
 
     private final ServiceSim<?> test;
     private final ServiceView group;
@@ -45,7 +45,7 @@ final class ParticipantTurn implements SimulatedParticipants.Turn {
     public void send(ClientId sender, Command<?> command) {
         int number = SequenceStep.Send.numberOf(sender, group.clients(), test.participantIds());
         if (number != SequenceStep.Send.OUTSIDER) {
-            moves.add(new Move(number, command));
+            moves.add(new Move(number, sender, command));
         }
     }
 

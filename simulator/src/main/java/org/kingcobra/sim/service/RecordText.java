@@ -32,7 +32,6 @@ import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Declaration.Kind;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.service.StateEntry;
-import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.workload.OperationText;
 import org.kingcobra.sim.workload.Size;
@@ -171,7 +170,7 @@ final class RecordText implements OperationText {
     }
 
     String entry(String service, StateEntry entry) {
-        if (entry.key().orElse(entry) instanceof TimerId timer
+        if (entry.key().orElse(entry) instanceof StateEntry.Timer timer
                 && List.of(StateEntry.TIMERS, StateEntry.RECURRING_TIMERS).contains(entry.collection())) {
             return service + " timer at " + seconds(timer.dueMicros()) + ": " + show(entry.value());
         }

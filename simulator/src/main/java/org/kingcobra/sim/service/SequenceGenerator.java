@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.chrono.ChronoLocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.random.RandomStream;
@@ -26,7 +28,9 @@ import org.kingcobra.sim.workload.Size;
 
 /**
  * Generates the steps of one command sequence while it runs, so that each request can use earlier answers. Between requests it
- * injects what a service sees of faults: delayed and duplicated requests, jumps of time, restarts and the upgrade.
+ * injects what a service sees of faults: delayed and duplicated requests, jumps of time, outages, restarts and the upgrade.
+ *
+ * <p>The length of a sequence is its budget, which the clients' requests share with those of simulated participants.
  */
 final class SequenceGenerator {
     private static final List<Integer> CLIENTS = List.of(1, 2, 2, 2, 3, 4, 5);
@@ -41,6 +45,7 @@ final class SequenceGenerator {
     private static final int ONE_IN_DELAYED = 8;
     private static final int SAMPLES = 300;
     private static final int PURSUIT_TRIES = 24;
+    private static final int ONE_IN_ABANDONED = 6;
 
     /** Simulated participants act after one request in this many. In some runs they are rare, so that their deadlines pass. */
     private static final List<Integer> ONE_IN_ACTS = List.of(2, 3, 5, 10, 40);
@@ -48,12 +53,20 @@ final class SequenceGenerator {
     /** How many turns in a row participants get, if they want them. An alarm needs several rounds of readings. */
     private static final List<Integer> TURNS_IN_A_ROW = List.of(1, 1, 1, 2, 6);
 
+    /** A workflow or a series of turns that has begun may exceed the budget by this many requests. */
+    private static final int OVERDRAFT = 30;
+
+    /** How many jumps of time in four are outages. */
+    private static final List<Integer> OUTAGE_QUARTERS = List.of(0, 1, 1, 2);
+
     /** A timer that is due later stands for "never". */
     private static final long JUMP_MICROS_MAX = 3_650 * ScalarGenerator.DAY_MICROS;
 
     private final ServiceSim<?> test;
     private final SequenceRun run;
     private final RandomStream random;
+    private final RandomStream outages;
+    private final int outageQuarters;
     private final GeneratorContext context;
     private final List<Draw> draws = new ArrayList<>();
     /** By client, a request that is still on its way while other clients go on. */
@@ -62,11 +75,17 @@ final class SequenceGenerator {
     /** The commands that have taken effect, by type. A type that always succeeds must not get all duplicates. */
     private final Map<Class<?>, List<Send>> commands = new LinkedHashMap<>();
 
+    private int budget;
+    /** The requests that {@link #pursue} has added. */
+    private int pursued;
+
     /** Continues a run, and knows all answers that it has had. */
     SequenceGenerator(ServiceSim<?> test, SequenceRun run, long seed) {
         this.test = test;
         this.run = run;
         random = RandomStream.named(seed, "steps");
+        outages = RandomStream.named(seed, "outages");
+        outageQuarters = outages.pick(OUTAGE_QUARTERS);
         context = new GeneratorContext(test, run.view(), test.partyNames(), seed);
         while (draws.size() < run.view().clients().size()) {
             draws.add(new Draw(random, draws.size(), context));
@@ -75,14 +94,18 @@ final class SequenceGenerator {
     }
 
     /** The clients and the length of a test's sequence with this number, from 1. */
-    static Size sizeOf(long seed, int number) {
+    static Size sizeOf(ServiceSim<?> test, long seed, int number) {
         RandomStream random = RandomStream.named(seed, "size");
         int clients = random.pick(CLIENTS);
-        return new Size(clients, (number % LONG_EVERY == 0 ? LONG_LENGTH : random.pick(LENGTHS)) / clients, 1);
+        // Readings and votes cost several times as much as the requests that they replace, which are mostly refused.
+        int longLength = test.participants().isEmpty() ? LONG_LENGTH : LONG_LENGTH / 2;
+        return new Size(clients, (number % LONG_EVERY == 0 ? longLength : random.pick(LENGTHS)) / clients, 1);
     }
 
-    void generate(int requestsEach, Set<FaultKind> faults) {
+    /** @param isFixed whether the test has chosen that size. Participants then add at most one long sequence to it */
+    void generate(int requestsEach, boolean isFixed, Set<FaultKind> faults) {
         int length = requestsEach * draws.size();
+        budget = length + (isFixed ? LONG_LENGTH : 0);
         int upgradeAt = test.isUpgraded() ? random.below(Math.max(1, length)) : -1;
         int mixLength = random.pick(List.of(0, length, length / 3));
         mixLength = length > MIX_LENGTH_MAX ? MIX_LENGTH_MAX : mixLength;
@@ -94,16 +117,16 @@ final class SequenceGenerator {
         List<Integer> oneInActs = test.participants().stream()
                 .map(each -> random.pick(ONE_IN_ACTS))
                 .toList();
-        boolean pursues = !oneInActs.isEmpty() && length <= MIX_LENGTH_MAX && random.below(2) == 0;
+        boolean pursues = !oneInActs.isEmpty() && random.below(4) > 0;
         if (!oneInActs.isEmpty()) {
             run.apply(new Advance(
                     ScalarGenerator.SECOND_MICROS)); // The court refuses a case before the first clock reading.
         }
-        for (int turn = 0; turn < length && !run.hasFailed(); turn++) {
+        for (int turn = 0; turn < length && spent() < budget && !run.hasFailed(); turn++) {
             if (mixLength > 0 && turn % mixLength == 0) {
                 context.varyRequestMix();
             }
-            if (turn == upgradeAt) {
+            if (spent() >= upgradeAt && run.awaitsUpgrade()) {
                 run.apply(Lifecycle.UPGRADE);
             } else if (run.hasReplica() && faults.contains(FaultKind.RESTART) && random.below(length) < RESTARTS) {
                 run.apply(Lifecycle.RESTART);
@@ -125,13 +148,17 @@ final class SequenceGenerator {
             if (faults.contains(FaultKind.CLIENT) && random.below(oneInDuplicates) == 0) {
                 duplicate();
             }
-            for (int participants = 0; participants < oneInActs.size(); participants++) {
-                if (random.below(oneInActs.get(participants)) == 0) {
-                    act(new SequenceStep.Act(participants, random.nextLong()));
-                }
-            }
+            letParticipantsAct(oneInActs);
         }
         delayed.forEach(this::send);
+    }
+
+    private int spent() {
+        int requests = pursued + run.actResults().size();
+        for (Draw draw : draws) {
+            requests += draw.number();
+        }
+        return requests;
     }
 
     /** Each client's own requests keep their order, as in a group. */
@@ -153,33 +180,76 @@ final class SequenceGenerator {
     /**
      * Continues the workflow that the last command has advanced. Sensors and arbiters typically act only
      * after several commands of different clients, which independent requests rarely complete. So this method lets all clients
-     * try further generated requests, and goes on for as long as commands of new types succeed. Participants act after each.
+     * try further generated requests, and goes on for as long as commands of new types succeed. Participants may act after each.
      */
     private void pursue() {
         if (!(Iterables.getLast(run.steps()) instanceof Send last) || !tookEffect(last)) {
             return;
         }
         Set<Class<?>> done = new LinkedHashSet<>(List.of(last.request().getClass()));
+        Set<Object> refused = new LinkedHashSet<>();
         boolean isLastMinute = random.below(4) == 0; // Such a workflow takes as long as its deadlines allow.
-        for (int triesLeft = PURSUIT_TRIES; triesLeft > 0 && !run.hasFailed(); triesLeft--) {
+        for (int triesLeft = PURSUIT_TRIES; triesLeft > 0 && mayOverdraw() && !run.hasFailed(); triesLeft--) {
+            Draw draw = random.pick(draws);
+            Object drawn = test.generate(draw);
+            if (!draw.isLastOfAnyRequest(drawn)) {
+                return; // A custom generator knows the workflow, and decides how many requests it has.
+            }
+            Object request = aboutTheSameEntry(drawn, run.resultOf(last));
+            if (request instanceof Query<?> || done.contains(request.getClass()) || !refused.add(request)) {
+                continue;
+            }
             if (isLastMinute && isReachable(run.newestTimerMicros() - 1)) {
                 run.apply(new Advance(run.newestTimerMicros() - 1));
             }
-            Draw draw = random.pick(draws);
-            Object request = test.generate(draw);
-            if (!draw.isLastOfAnyRequest(request)) {
-                return; // A custom generator knows the workflow, and decides how many requests it has.
-            }
-            for (int i = 0;
-                    i < draws.size() && !(request instanceof Query<?>) && !done.contains(request.getClass());
-                    i++) {
-                if (tookEffect(send((draw.clientNumber() + i) % draws.size(), request))) {
-                    done.add(request.getClass());
-                    act(new SequenceStep.Act(random.below(test.participants().size()), random.nextLong()));
-                    triesLeft = random.below(4) == 0 ? 0 : PURSUIT_TRIES;
-                }
+            if (succeedsForAnyClient(request, draw.clientNumber())) {
+                done.add(request.getClass());
+                refused.clear();
+                letParticipantsAct(Collections.nCopies(test.participants().size(), 2));
+                triesLeft = random.below(ONE_IN_ABANDONED) == 0 ? 0 : PURSUIT_TRIES;
             }
         }
+    }
+
+    /** The first field of a request mostly names its entry. This fills it with the id that an earlier call has returned or used. */
+    private Object aboutTheSameEntry(Object request, SequenceRun.Result earlier) {
+        List<ValuePart> fields = ValuePart.ofRequest(request).children();
+        if (fields.isEmpty()
+                || test.listedValues().containsKey(fields.get(0).value().getClass())) {
+            return request;
+        }
+        return Stream.concat(
+                        earlier.answer().stream(),
+                        Stream.of(ValuePart.ofRequest(earlier.step().request())))
+                .filter(whole -> !context.isAmount(whole))
+                .flatMap(whole -> whole.flatten().stream().limit(2))
+                .map(ValuePart::value)
+                .filter(fields.get(0).value().getClass()::isInstance)
+                .findFirst()
+                .flatMap(fields.get(0)::replacedBy)
+                .orElse(request);
+    }
+
+    private boolean succeedsForAnyClient(Object request, int first) {
+        for (int i = 0; i < draws.size(); i++) {
+            pursued++;
+            if (tookEffect(send((first + i) % draws.size(), request))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void letParticipantsAct(List<Integer> oneInActs) {
+        for (int participants = 0; participants < oneInActs.size(); participants++) {
+            if (random.below(oneInActs.get(participants)) == 0 && mayOverdraw()) {
+                act(new SequenceStep.Act(participants, random.nextLong()));
+            }
+        }
+    }
+
+    private boolean mayOverdraw() {
+        return spent() < budget + OVERDRAFT;
     }
 
     private boolean tookEffect(Send step) {
@@ -190,12 +260,16 @@ final class SequenceGenerator {
 
     private void act(SequenceStep.Act step) {
         run.apply(step);
-        for (int left = random.pick(TURNS_IN_A_ROW) - 1; left > 0; left--) {
+        for (int left = random.pick(TURNS_IN_A_ROW) - 1; left > 0 && mayOverdraw(); left--) {
             long next = run.nextTurn().map(SequenceGenerator::micros).orElse(0L);
             if (isReachable(next)) {
                 run.apply(new Advance(next));
                 run.apply(step);
             }
+        }
+        // Rounds and verdicts reach their service with the next clock reading, which a request may overtake.
+        if (run.nextDueMicros() <= run.view().nowMicros() && random.below(2) == 0) {
+            run.apply(new Advance(run.view().nowMicros() + ScalarGenerator.SECOND_MICROS));
         }
     }
 
@@ -244,7 +318,8 @@ final class SequenceGenerator {
             case 4 -> micros(scalars.midnight(now).toInstant());
             default -> now + scalars.longMicros();
         };
-        run.apply(new Advance(isReachable(target) ? target : now + Math.max(1, scalars.durationMicros())));
+        long micros = isReachable(target) ? target : now + Math.max(1, scalars.durationMicros());
+        run.apply(new Advance(micros, outages.below(4) < outageQuarters));
     }
 
     private boolean isReachable(long micros) {

@@ -23,7 +23,7 @@ final class SequenceReport {
     /** This many equal statements in a row become a loop. */
     private static final int LOOP_MIN = 4;
 
-    private static final int FINAL_ADVANCES_SHOWN = 10;
+    private static final int FINAL_STEPS_SHOWN = 10;
 
     private record Statement(String code, String comment) {}
 
@@ -54,7 +54,7 @@ final class SequenceReport {
     List<String> lines(SequenceRun original) {
         List<String> lines = describe(run.violation().orElseThrow());
         lines.add("faults: " + faults());
-        lines.add("requests after the set-up: " + requests(run) + ", shrunk from " + requests(original));
+        lines.add("requests after the set-up: " + run.requestCount() + ", shrunk from " + original.requestCount());
         lines.add("to keep this case as a regression test, add it at the end of the test:");
         lines.add("sim.example(/* clients= */ " + run.view().clients().size() + ", harness -> {");
         lines.addAll(folded(statements()));
@@ -65,12 +65,11 @@ final class SequenceReport {
         return lines;
     }
 
-    private static int requests(SequenceRun run) {
-        return run.results().size() + run.actResults().size() - run.setUp().size();
-    }
-
     private String faults() {
         List<String> faults = new ArrayList<>();
+        if (run.hadOutage()) {
+            faults.add("the group has an outage");
+        }
         if (run.steps().contains(Lifecycle.RESTART)) {
             faults.add("a replica restarts from a snapshot");
         }
@@ -92,8 +91,8 @@ final class SequenceReport {
         }
         List<Statement> statements = new ArrayList<>();
         int position = -run.setUp().size();
-        for (SequenceStep step : Iterables.concat(
-                run.setUp(), run.steps(), Iterables.limit(run.finalAdvances(), FINAL_ADVANCES_SHOWN))) {
+        for (SequenceStep step :
+                Iterables.concat(run.setUp(), run.steps(), Iterables.limit(run.finalSteps(), FINAL_STEPS_SHOWN))) {
             if (step instanceof Send send) {
                 statements.add(statement(run.resultOf(send)));
             } else if (step instanceof Advance advance) {
@@ -106,7 +105,7 @@ final class SequenceReport {
             }
             position++;
         }
-        int omitted = run.finalAdvances().size() - FINAL_ADVANCES_SHOWN;
+        int omitted = run.finalSteps().size() - FINAL_STEPS_SHOWN;
         if (omitted > 0) {
             statements.add(new Statement("// The test then goes from timer to timer, " + omitted + " more times.", ""));
         }
@@ -114,9 +113,11 @@ final class SequenceReport {
     }
 
     private Statement statement(Advance advance) {
+        String time = java.parsed(Instant.EPOCH.plus(advance.epochMicros(), ChronoUnit.MICROS));
+        List<String> notes = new ArrayList<>(advance.isOutage() ? List.of("an outage") : List.of());
+        notes.addAll(run.dueWorkOf(advance));
         return new Statement(
-                "harness.advanceTo(" + java.parsed(Instant.EPOCH.plus(advance.epochMicros(), ChronoUnit.MICROS)) + ");",
-                String.join("; ", run.dueWorkOf(advance)));
+                (advance.isOutage() ? "harness.advanceTo(" : "harness.runTo(") + time + ");", String.join("; ", notes));
     }
 
     /** It calls {@code submit} where it can, so that the case passes if the fixed service refuses a request. */

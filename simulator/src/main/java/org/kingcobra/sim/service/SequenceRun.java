@@ -36,7 +36,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.service.SequenceStep.Act;
@@ -79,7 +79,7 @@ final class SequenceRun {
     private final Map<ClientId, Long> operationCounts = new TreeMap<>();
     private final List<Send> setUp = new ArrayList<>();
     private final List<SequenceStep> steps = new ArrayList<>();
-    private final List<Advance> finalAdvances = new ArrayList<>();
+    private final List<SequenceStep> finalSteps = new ArrayList<>();
     private final Map<Integer, Result> results = new LinkedHashMap<>();
     private final Map<Long, Supplier<List<String>>> dueWork = new TreeMap<>();
     /** The commands of each {@link Act}, by its position among the steps. */
@@ -157,7 +157,7 @@ final class SequenceRun {
         }
         steps.add(step instanceof Send send ? send(resolve(send)) : step);
         if (step instanceof Advance advance) {
-            advanceTo(advance.epochMicros());
+            advance(advance);
         } else if (step instanceof Act act) {
             act(act);
         } else if (step == Lifecycle.RESTART) {
@@ -175,13 +175,18 @@ final class SequenceRun {
             nextTurn = test.participants().get(act.participants()).act(turn);
             for (ParticipantTurn.Move move : turn.moves()) {
                 if (!hasFailed()) {
-                    actResults.put(
-                            steps.size() - 1, execute(new Send(Send.NO_ID, move.sender(), move.command(), Map.of())));
+                    perform(move);
                 }
             }
         } while (++turns < TURNS_MAX
                 && !hasFailed()
                 && nextTurn.filter(time -> !time.isAfter(view().now())).isPresent());
+    }
+
+    private void perform(ParticipantTurn.Move move) {
+        actResults.put(
+                steps.size() + finalSteps.size() - 1,
+                execute(new Send(Send.NO_ID, move.sender(), move.command(), Map.of())));
     }
 
     /** When the participants of the last {@link Act} want to continue. */
@@ -194,8 +199,12 @@ final class SequenceRun {
         executors.compareStates();
         oracle.finish(
                 micros -> {
-                    finalAdvances.add(new Advance(micros));
-                    advanceTo(micros);
+                    finalSteps.add(new Advance(micros));
+                    advance(new Advance(micros));
+                },
+                move -> {
+                    finalSteps.add(new Act(0, 0));
+                    perform(move);
                 },
                 test.checksAtEnd() ? ServiceOracle.READINGS_MAX : UNCHECKED_READINGS_MAX);
         executors.compareStates();
@@ -281,9 +290,11 @@ final class SequenceRun {
         }
     }
 
-    private void advanceTo(long micros) {
+    private void advance(Advance step) {
+        long micros = step.epochMicros();
         if (micros > view().nowMicros()) {
-            orderAsReplica(CoreCommands.clockReading(micros));
+            orderAsReplica(
+                    step.isOutage() ? CoreCommands.clockReadingAfterOutage(micros) : CoreCommands.clockReading(micros));
             dueWork.put(micros, oracle.lastDueWork());
         }
     }
@@ -322,9 +333,9 @@ final class SequenceRun {
     long newestTimerMicros() {
         return Stream.ofNullable(services().get(test.mount().name()))
                 .flatMap(service -> Services.timers(service).stream())
-                .map(timer -> (TimerId) timer.key().orElseThrow())
-                .max(Comparator.comparingLong(TimerId::number))
-                .map(TimerId::dueMicros)
+                .map(ServiceOracle::keyOf)
+                .max(Comparator.comparingLong(StateEntry.Timer::number))
+                .map(StateEntry.Timer::dueMicros)
                 .orElse(0L);
     }
 
@@ -345,9 +356,9 @@ final class SequenceRun {
         return steps;
     }
 
-    /** The jumps of time that {@link #finish} has added. */
-    List<Advance> finalAdvances() {
-        return finalAdvances;
+    /** The steps that {@link #finish} has added: jumps of time, and an {@link Act} for each command of a participant. */
+    List<SequenceStep> finalSteps() {
+        return finalSteps;
     }
 
     /** The commands of simulated participants, by the position of their {@link Act} among the steps. */
@@ -358,6 +369,15 @@ final class SequenceRun {
     /** The requests of all {@link Send} steps in their order, including the set-up. */
     Collection<Result> results() {
         return results.values();
+    }
+
+    /** The requests of clients and simulated participants after the set-up. */
+    int requestCount() {
+        return results.size() + actResults.size() - setUp.size();
+    }
+
+    boolean hadOutage() {
+        return oracle.executor().outageMicros() > 0;
     }
 
     Result resultOf(Send step) {

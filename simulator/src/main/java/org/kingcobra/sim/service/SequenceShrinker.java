@@ -70,6 +70,7 @@ final class SequenceShrinker {
         do {
             hasImproved = false;
             deleteKinds();
+            removeOutages();
             simplifyClients();
             if (steps().size() > SHORT_LENGTH) {
                 deleteRanges(SHORT_LENGTH / 4);
@@ -123,7 +124,7 @@ final class SequenceShrinker {
                 + run.setUp().size()
                 + run.steps().size()
                 + run.actResults().size()
-                + run.finalAdvances().size();
+                + run.finalSteps().size();
         if (fails) {
             smallest = run;
             hasImproved = true;
@@ -323,17 +324,33 @@ final class SequenceShrinker {
         return changed;
     }
 
+    /** Turns outages into running time, so that a report names an outage only if the failure needs it. */
+    private void removeOutages() {
+        accepts(running(advance -> true));
+        for (SequenceStep step : steps().size() <= SHORT_LENGTH ? steps() : List.<SequenceStep>of()) {
+            accepts(running(step::equals));
+        }
+    }
+
+    private List<SequenceStep> running(Predicate<Advance> isChanged) {
+        return steps().stream()
+                .map(step ->
+                        step instanceof Advance jump && isChanged.test(jump) ? new Advance(jump.epochMicros()) : step)
+                .toList();
+    }
+
     /** Shortens each jump to one unit of time, or halves it, or rounds it down. */
     private void simplifyTimes() {
         long previous = 0;
         for (int at = 0; at < steps().size(); at++) {
             if (steps().get(at) instanceof Advance advance) {
-                previous = simplifyTime(at, previous, advance.epochMicros());
+                previous = simplifyTime(at, previous, advance);
             }
         }
     }
 
-    private long simplifyTime(int at, long previous, long micros) {
+    private long simplifyTime(int at, long previous, Advance advance) {
+        long micros = advance.epochMicros();
         long jump = micros - previous;
         long unit = TIME_UNITS_MICROS.stream()
                 .filter(each -> each <= jump)
@@ -343,7 +360,7 @@ final class SequenceShrinker {
         shorter.addAll(List.of(jump / 2 / unit * unit, jump / unit * unit));
         for (long candidate : shorter.subSet(Math.min(ScalarGenerator.SECOND_MICROS, jump), jump)) {
             List<SequenceStep> earlier = new ArrayList<>(steps());
-            earlier.set(at, new Advance(previous + candidate));
+            earlier.set(at, new Advance(previous + candidate, advance.isOutage()));
             if (accepts(earlier)) {
                 return previous + candidate;
             }

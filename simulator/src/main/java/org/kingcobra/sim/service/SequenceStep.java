@@ -73,8 +73,17 @@ sealed interface SequenceStep {
      */
     record Act(int participants, long seed) implements SequenceStep {}
 
-    /** Agreed time jumps forward. The time is absolute, so deleting one jump does not move the next. */
-    record Advance(long epochMicros) implements SequenceStep {}
+    /**
+     * Agreed time jumps forward. The time is absolute, so deleting one jump does not move the next.
+     *
+     * @param isOutage whether running time stands still meanwhile. As in a real group, a short jump is never an outage
+     */
+    record Advance(long epochMicros, boolean isOutage) implements SequenceStep {
+        /** The group runs until this time. */
+        Advance(long epochMicros) {
+            this(epochMicros, /* isOutage= */ false);
+        }
+    }
 
     /** The steps without a parameter. */
     enum Lifecycle implements SequenceStep {

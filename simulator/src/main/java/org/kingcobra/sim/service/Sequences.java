@@ -28,7 +28,7 @@ import org.kingcobra.sim.workload.Workload;
  * Property-based testing of a typed service with command sequences, for {@code @SimTest} and jqwik.
  *
  * <p>A schedule spends nearly all its time on the ordering protocol, which a service never sees. A <i>sequence</i> gives requests,
- * jumps of time, restarts and the upgrade directly to the shipped executor. It is a plain list of steps, so a failure can be shrunk by
+ * running time, outages, restarts and the upgrade directly to the shipped executor. It is a plain list of steps, so a failure can be shrunk by
  * deleting steps, and printed as Java.
  */
 @API(status = API.Status.INTERNAL)
@@ -104,6 +104,12 @@ public final class Sequences {
                 : Optional.empty();
     }
 
+    /** Whether the workload is from {@link ServiceSim#workload}, and has simulated participants. */
+    public static boolean hasParticipants(Workload workload) {
+        return workload instanceof ServiceWorkload typed
+                && !typed.test().participants().isEmpty();
+    }
+
     private SequenceRun begin(int clients, boolean hasReplica) {
         SequenceRun run = new SequenceRun(test, classes, clients);
         return (hasReplica || test.isUpgraded() ? run.withReplica() : run).begin();
@@ -117,10 +123,11 @@ public final class Sequences {
      */
     public Optional<Failure> run(long seed, int number, Set<FaultKind> faults, OutcomeListener listener) {
         long own = RandomStream.named(seed, "sequence " + number).nextLong();
-        Size size = fixedSize.orElseGet(() -> SequenceGenerator.sizeOf(own, number));
+        Size size = fixedSize.orElseGet(() -> SequenceGenerator.sizeOf(test, own, number));
         SequenceRun run = begin(size.clients(), number % REPLICA_EVERY == 1);
-        new SequenceGenerator(test, run, own).generate(size.operations(), faults);
-        if (run.finish().hasFailed()) {
+        new SequenceGenerator(test, run, own).generate(size.operations(), fixedSize.isPresent(), faults);
+        test.cost().count(run.finish());
+        if (run.hasFailed()) {
             return Optional.of(new Failure(run));
         }
         for (SequenceRun.Result result : run.results()) {

@@ -71,6 +71,7 @@ public final class ServiceSim<S> {
     private final Function<Draw, ?> generator;
     private final List<Mount> others = new ArrayList<>();
     private final List<SimulatedParticipants> participants = new ArrayList<>();
+    private final List<Mount> participantMounts = new ArrayList<>();
     private final Map<String, Identity> participantKeys = new LinkedHashMap<>();
     private final List<Function<List<ClientId>, List<?>>> setUp = new ArrayList<>();
     private final List<BiConsumer<? super S, ServiceView>> always = new ArrayList<>();
@@ -80,6 +81,7 @@ public final class ServiceSim<S> {
     private final Map<Class<?>, List<?>> listedValues = new LinkedHashMap<>();
     private Optional<Mount> earlier = Optional.empty();
     private List<String> parties = DEFAULT_PARTIES;
+    private TestCost cost = new TestCost(() -> 0);
     private long idleMicros;
     private boolean isChecked;
     private @Nullable RecordText text;
@@ -188,7 +190,8 @@ public final class ServiceSim<S> {
 
     /**
      * Adds simulated participants, such as sensors or arbiters, and the services that they use. They act between the
-     * clients' requests, so that the test reaches the listeners of the service under test.
+     * clients' requests, so that the test reaches the listeners of the service under test. Their requests count
+     * towards the length of a sequence.
      *
      * <pre>{@code
      * sim.service(Tickets::new)
@@ -202,6 +205,7 @@ public final class ServiceSim<S> {
      */
     public ServiceSim<S> with(SimulatedParticipants simulated) {
         participants.add(simulated);
+        participantMounts.addAll(simulated.mounts());
         simulated.keyNames().forEach(name -> participantKeys.put(name, ServiceHarness.identity(name)));
         return with();
     }
@@ -263,8 +267,8 @@ public final class ServiceSim<S> {
     }
 
     /**
-     * Adds an invariant, which is checked after the setup, after every command, and whenever the services' clock
-     * advances.
+     * Adds an invariant, which is checked after the setup, after every command that takes effect, and whenever the
+     * services' clock advances.
      *
      * @param check inspects the service without modifying it, and throws to fail the test
      * @return this test
@@ -311,7 +315,7 @@ public final class ServiceSim<S> {
      * @return this test
      */
     public ServiceSim<S> afterEach(Consumer<Call<?, ?>> check) {
-        afterEach.add(check);
+        afterEach.add(call -> cost.time("after", () -> check.accept(call)));
         return this;
     }
 
@@ -341,7 +345,7 @@ public final class ServiceSim<S> {
     /**
      * Lets time pass after the last command, so that leases and other deadlines that are not timers can expire.
      *
-     * @param duration how much agreed time passes, by default zero
+     * @param duration how much running time passes, by default zero
      * @return this test
      * @throws IllegalArgumentException if the duration is negative
      */
@@ -372,6 +376,14 @@ public final class ServiceSim<S> {
         return new ServiceWorkload(this, step -> {});
     }
 
+    void reportTo(TestCost measured) {
+        cost = measured;
+    }
+
+    TestCost cost() {
+        return cost;
+    }
+
     Mount mount() {
         return mount;
     }
@@ -383,11 +395,9 @@ public final class ServiceSim<S> {
     private List<Mount> mountsBeside(Mount tested) {
         List<Mount> all = Lists.newArrayList(tested);
         all.addAll(others);
-        for (SimulatedParticipants each : participants) {
-            for (Mount used : each.mounts()) {
-                if (all.stream().noneMatch(own -> own.tag() == used.tag())) {
-                    all.add(used);
-                }
+        for (Mount used : participantMounts) {
+            if (all.stream().noneMatch(own -> own.tag() == used.tag())) {
+                all.add(used);
             }
         }
         return List.copyOf(all);
@@ -439,7 +449,7 @@ public final class ServiceSim<S> {
     }
 
     void checkAlways(ServiceView view) {
-        always.forEach(check -> check.accept(view.service(type), view));
+        always.forEach(check -> cost.time("always", () -> check.accept(view.service(type), view)));
     }
 
     List<Consumer<Call<?, ?>>> callChecks() {
@@ -460,7 +470,7 @@ public final class ServiceSim<S> {
     }
 
     void checkAtEnd(ServiceView view) {
-        atEnd.forEach(check -> check.accept(view.service(type), view));
+        atEnd.forEach(check -> cost.time("atEnd", () -> check.accept(view.service(type), view)));
     }
 
     long idleMicros() {

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.service;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -94,6 +95,15 @@ public interface ServiceView {
     default Instant now() {
         return Instant.EPOCH.plus(nowMicros(), ChronoUnit.MICROS);
     }
+
+    /**
+     * Returns for how long the group has run since a moment. Use it to check a period in which somebody must act, because
+     * nobody can act during an outage.
+     *
+     * @param start an agreed time, such as one from an event or from the service's state
+     * @return the agreed time from {@code start} to {@link #now}, without outages; negative for a future start
+     */
+    Duration runningTimeSince(Instant start);
 
     /**
      * Returns the time that the services see.

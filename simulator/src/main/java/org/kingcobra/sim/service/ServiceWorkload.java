@@ -192,10 +192,13 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
         private final ListMultimap<Integer, RequestedOperation> lent = LinkedListMultimap.create();
 
         private final GeneratorContext context;
+        /** Simulated participants rest once they have sent as many commands as the clients have requests. */
+        private int movesLeft;
 
         Run(Setting setting) {
             Size size = setting.size();
             generated = new Size(size.clients() - scriptedClients(), size.operations(), size.together());
+            movesLeft = generated.clients() * generated.operations();
             List<ClientId> all = setting.clients();
             List<ClientId> clients = all.subList(0, generated.clients());
             seed = setting.genesis().groupId().bytes().asReadOnlyByteBuffer().getLong();
@@ -255,7 +258,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
          */
         List<RequestedOperation> act(Draw draw) {
             for (SimulatedParticipants each : test.participants()) {
-                if (oracle.hasServices() && !oracle.hasFailed() && draw.below(2) == 0) {
+                if (movesLeft > 0 && oracle.hasServices() && !oracle.hasFailed() && draw.below(2) == 0) {
                     ParticipantTurn turn = new ParticipantTurn(test, oracle.view(), seed);
                     var unusedAsTheGroupHasItsOwnClock = each.act(turn);
                     turn.moves().forEach(this::send);
@@ -270,6 +273,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
             if (move.sender() >= 0) {
                 if (lent.get(move.sender()).size() < generated.together()) {
                     lent.put(move.sender(), operation);
+                    movesLeft--;
                 }
                 return;
             }
@@ -278,6 +282,7 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
                     : participants.get(SequenceStep.Send.participantOf(move.sender()));
             if (sender.unansweredCount() < generated.together()) {
                 sender.send(List.of(operation), reply -> {});
+                movesLeft--;
             }
         }
 

@@ -65,6 +65,7 @@ final class ValuePart {
     private final int position;
     private final Label label;
     private final String subject;
+    private final boolean isId;
     private final Shape shape;
     private final Object value;
     private final boolean isUnionCase;
@@ -77,6 +78,7 @@ final class ValuePart {
         this.position = position;
         this.label = label;
         this.subject = label.subject();
+        this.isId = label.isId();
         this.shape = unboxed instanceof Union union ? union.caseOf(value).shape() : unboxed;
         this.value = value;
         this.isUnionCase = unboxed instanceof Union;
@@ -111,11 +113,10 @@ final class ValuePart {
         boolean isWholeAnswer = label.name().isEmpty();
         boolean isKey = isWholeAnswer || (position == 0 && !root().label.equals(Label.NONE));
         boolean isAboutOwner = isKey && Ascii.toLowerCase(label.owner()).endsWith(wanted);
-        if (!wanted.isEmpty()
-                && (subject.equals(wanted) || isAboutOwner || (label.isId() && wanted.endsWith(subject)))) {
+        if (!wanted.isEmpty() && (subject.equals(wanted) || isAboutOwner || (isId && wanted.endsWith(subject)))) {
             return Relation.SAME_SUBJECT;
         }
-        return isKey || label.isId() ? Relation.POSSIBLE_ID : Relation.UNRELATED;
+        return isKey || isId ? Relation.POSSIBLE_ID : Relation.UNRELATED;
     }
 
     private ValuePart root() {

@@ -36,6 +36,14 @@ public interface Session {
         return passedMicros;
     }
 
+    /**
+     * The period that the replicas state in their clock readings, on the scale of {@link #epochMicros}. With 0 their clocks
+     * are manual: every delay is exact, and no step is an outage.
+     */
+    default long clockPeriodMicros() {
+        return 0;
+    }
+
     /** A new model, in the state in which the services begin. */
     Model model();
 

@@ -1,6 +1,8 @@
 package org.kingcobra.sim.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +10,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +26,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.testing.SimulatedParticipants;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.service.ServiceSim;
+import org.kingcobra.sim.service.TestCost;
 
 /** A test reaches a service's listeners through simulated participants, and reports the handlers that it did not reach. */
 @SuppressWarnings("SameNameButDifferent") // Two services have events of the same name on purpose.
@@ -83,7 +88,7 @@ class ListenersAndTimersTest {
         }
     }
 
-    static final class Visitors implements SimulatedParticipants {
+    static class Visitors implements SimulatedParticipants {
         @Override
         public List<Mount> mounts() {
             return List.of(Services.mount(Bell::new));
@@ -157,6 +162,64 @@ class ListenersAndTimersTest {
         door.parties("a").with(new Visitors()).always(service -> assertEquals(0, service.rings.get()));
 
         assertFails(SCHEDULES, "of visitor (party");
+    }
+
+    @Test
+    void theRequestsOfParticipantsCountTowardsTheLengthOfASequence() {
+        door.with(new Visitors() {
+            @Override
+            public Optional<Instant> act(Turn turn) {
+                turn.send(ServiceHarness.identity("visitor").id(), new Ring(1));
+                return Optional.of(turn.now());
+            }
+        });
+        // A short sequence has at most 80 requests and an overdraft of 30. One step of these visitors has 12.
+        door.always((service, group) -> assertTrue(group.events(Rang.class).size() < 80 + 30 + 12));
+
+        assertEquals(List.of(REFUSED_TIMER), run(SEQUENCES));
+    }
+
+    @Test
+    void theCostOfATestNamesTheTimeOfEachKindOfCheck() {
+        AtomicLong seconds = new AtomicLong();
+        sim.clients(1, 3).noFaults();
+        door.after(Open.class, call -> seconds.addAndGet(1)).atEnd(service -> seconds.addAndGet(10));
+        door.always(service -> {});
+        TestCost cost = TestCost.measure(sim.workload(), () -> TimeUnit.SECONDS.toNanos(seconds.get()));
+
+        run(SEQUENCES);
+        seconds.addAndGet(35);
+
+        assertEquals(
+                "your checks took 65.0 s of 100.0 s (after 15.0 s, always 0.0 s, atEnd 50.0 s); the sequences had 15 requests",
+                cost.summary());
+    }
+
+    @Test
+    void participantsFinishTheirWorkBeforeTheFinalCheck() {
+        assertParticipantsFinish(SEQUENCES, "harness.client(\"visitor\").submit(new ListenersAndTimersTest.Ring(99))");
+    }
+
+    @Tag("full")
+    @Test
+    void participantsAlsoFinishAfterASimulatedGroup() {
+        assertParticipantsFinish(SCHEDULES, "Ring[times=99]");
+    }
+
+    private void assertParticipantsFinish(Settings settings, String step) {
+        door.with(new Visitors() {
+            @Override
+            public void finish(Turn turn) {
+                turn.send(ServiceHarness.identity("visitor").id(), new Ring(99));
+            }
+        });
+        door.after(
+                Ring.class,
+                call -> assertNotEquals(
+                        call.before().events(Rang.class), call.after().events(Rang.class)));
+        door.atEnd((service, group) -> assertFalse(group.events(Rang.class).contains(new Rang(99))));
+
+        assertFails(settings, "at the end", step);
     }
 
     @Test

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,9 +31,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.internal.util.TestEffort;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.Simulation;
@@ -73,6 +77,82 @@ class SequenceStageTest extends ReportFixture {
 
     private String report(Bug bug) throws NoSuchMethodException {
         return failure(runs(bug, SEQUENCES, sim -> {}));
+    }
+
+    record Invite() implements Command<Done> {}
+
+    /** A guest has an hour to reply to an invitation. */
+    private static final class Invitations {
+        static final Duration TIME_TO_REPLY = Duration.ofHours(1);
+
+        record Invitation(Instant sent, boolean isOpen) {}
+
+        record Expire(long id, Instant sent) {}
+
+        final ServiceMap<Long, Invitation> all;
+
+        Invitations(Definition service, boolean usesCalendar) {
+            all = service.map("all", Long.class, Invitation.class);
+            service.timer(Expire.class, (expire, call) -> all.put(expire.id(), new Invitation(expire.sent(), false)));
+            service.action(Invite.class, (invite, call) -> {
+                Expire expire = new Expire(call.nextId(), call.now());
+                all.put(expire.id(), new Invitation(call.now(), true));
+                if (usesCalendar) {
+                    call.at(call.now().plus(TIME_TO_REPLY), expire);
+                } else {
+                    call.after(TIME_TO_REPLY, expire);
+                }
+            });
+        }
+    }
+
+    private static Sim invitations(boolean usesCalendar) {
+        Sim sim = new Sim().clients(1, 8);
+        sim.service(service -> new Invitations(service, usesCalendar)).always((service, group) -> {
+            for (Invitations.Invitation each : service.all.values().toList()) {
+                Duration used = group.runningTimeSince(each.sent());
+                assertEquals(used.compareTo(Invitations.TIME_TO_REPLY) < 0, each.isOpen());
+            }
+        });
+        return sim;
+    }
+
+    @Test
+    void anOutageExposesACalendarDeadlineForAPeriodInWhichSomebodyMustAct() {
+        Settings few = new Settings(30, 0, "", "");
+        String report = failure(runs(invitations(/* usesCalendar= */ true), few));
+        String replay = report.substring(report.lastIndexOf("sequence:"), report.lastIndexOf('"'));
+
+        assertHas(report, "faults: the group has an outage", "set-up: 1,", "harness.advanceTo(", "// an outage");
+        assertEquals(report, failure(runs(invitations(/* usesCalendar= */ true), new Settings(1, replay))));
+        assertEquals(
+                List.of(), runs(invitations(/* usesCalendar= */ false), few).run());
+    }
+
+    @Tag("full")
+    @Test
+    void aPastedOutageFailsUntilThePeriodCountsRunningTime() throws Exception {
+        Consumer<Sim> pasted = compiled(failure(runs(invitations(/* usesCalendar= */ true), SEQUENCES)), "Outage");
+        Sim broken = invitations(/* usesCalendar= */ true);
+        Sim fixed = invitations(/* usesCalendar= */ false);
+        List.of(broken, fixed).forEach(pasted);
+
+        assertHas(failure(runs(broken, EXAMPLES_ONLY)), "example 1 violates test-invariant");
+        assertEquals(List.of(), runs(fixed, EXAMPLES_ONLY).run());
+    }
+
+    @Test
+    void aReportDoesNotSayThatAPostponedTimerHasFired() {
+        Sim sim = new Sim().clients(1, 8);
+        sim.service(service -> new Invitations(service, /* usesCalendar= */ false))
+                .setUp(new Invite())
+                .always((service, group) -> assertFalse(group.now().getEpochSecond() >= 3_600
+                        && service.all.get(1L).orElseThrow().isOpen()));
+
+        String report = failure(runs(sim, SEQUENCES));
+
+        assertHas(report, "// an outage");
+        assertFalse(report.contains("fires"), report);
     }
 
     record Declare(EnumDescriptorProto type) implements Command<Long> {}

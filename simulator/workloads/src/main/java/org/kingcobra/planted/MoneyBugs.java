@@ -56,16 +56,13 @@ final class MoneyBugs {
     static List<PlantedBug> escrows() {
         return List.of(
                 bug(
-                        "ended-escrow-stays-on-the-agenda",
-                        "an escrow that was released or refunded is due all the same",
-                        new Edit(MAC + "EscrowBook", "call.cancel(escrow.deadline);", "")),
+                        "long-refund-stops-early",
+                        "the authority's refund of many escrows ends after its first step",
+                        new Edit(MAC + "EscrowBook", "if (!open.isEmpty()) {", "if (escrows.size() < 0) {")),
                 bug(
                         "escrow-ends-one-reading-late",
                         "an escrow is refunded after its deadline, not at it",
-                        new Edit(
-                                MAC + "EscrowBook",
-                                "call.now().plus(hold.timeout())",
-                                "call.now().plus(hold.timeout()).plusNanos(1_000)")),
+                        new Edit(MAC + "EscrowBook", "call.at(end,", "call.at(end.plusNanos(1_000),")),
                 bug(
                         "unknown-escrow-refunded",
                         "the refund of an escrow that never existed succeeds",

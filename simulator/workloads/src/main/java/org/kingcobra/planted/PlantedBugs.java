@@ -36,6 +36,7 @@ public final class PlantedBugs {
             .addAll(MoneyBugs.statements())
             .addAll(MoneyBugs.parties())
             .addAll(ServiceBugs.verdicts())
+            .addAll(ServiceBugs.delays())
             .build();
 
     private PlantedBugs() {}

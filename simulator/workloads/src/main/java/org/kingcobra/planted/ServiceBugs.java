@@ -74,10 +74,7 @@ final class ServiceBugs {
                 bug(
                         "each-service-catches-up-by-itself",
                         "overdue work runs service by service, not in the order of its due times",
-                        in(
-                                "execution.DueWorkRunner",
-                                "dueMicros < earliest.map(Next::dueMicros).orElse(Long.MAX_VALUE)",
-                                "earliest.isEmpty()")),
+                        in("execution.DueWorkRunner", "due.sort(Comparator.comparingLong(Next::dueMicros));", "")),
                 bug(
                         "validity-of-now",
                         "a batch is validated against the current state, not against that of one window earlier",
@@ -90,8 +87,8 @@ final class ServiceBugs {
                         "agreed time follows the clock that is furthest ahead",
                         new Edit(
                                 "org.kingcobra.bft.internal.execution.AgreedTime",
-                                "descending.get(new GroupSize(readings.size()).f())",
-                                "descending.get(0)")),
+                                "ascending[clocks.size() - 1 - new GroupSize(clocks.size()).f()]",
+                                "ascending[clocks.size() - 1]")),
                 bug(
                         "vote-at-old-time",
                         "a replica votes for a client's command although agreed time is old",
@@ -225,8 +222,8 @@ final class ServiceBugs {
                                 "!submission.rules().bytes().isEmpty()")),
                 bug(
                         "price-not-kept-until-the-deadline",
-                        "the price of a request goes back to its buyer when time next advances",
-                        new Edit(REQUEST + "Payments", "terms.escrowEndMicros() - call.nowMicros()", "1")));
+                        "the price of a request goes back to its buyer at once",
+                        new Edit(REQUEST + "Payments", "long fee = terms", "close(price, call); long fee = terms")));
     }
 
     /** Bugs in the steps of a case. */
@@ -313,6 +310,29 @@ final class ServiceBugs {
                         "victim-convicted",
                         "the proof of a double spend convicts the receiver of the slip",
                         new Edit(COURT + "CourtService", "proof.accused(),", "promised.receiver(),")));
+    }
+
+    /** Rules under which an opponent gains by making time run out. */
+    static List<PlantedBug> delays() {
+        return List.of(
+                bug(
+                        "missing-votes-acquit",
+                        "a case whose panel reaches no majority in time ends for the accused",
+                        new Edit(
+                                COURT + "CaseProcedure",
+                                "cases.begin(open, Phase.WAITING, call);",
+                                "close(open, Ending.of(Outcome.REJECTED), call);")),
+                bug(
+                        "delays-count-outages",
+                        "an outage of the group uses up the delay of `call.after`",
+                        in("execution.AgreedTime", "isOutage && !isManual", "false")),
+                bug(
+                        "one-queue-for-all",
+                        "the due work of all services waits in one queue",
+                        in(
+                                "execution.DueWorkRunner",
+                                "return spent.getOrDefault(next.owner, 0L);",
+                                "return STEPS_MAX;")));
     }
 
     private static Edit in(String type, String shipped, String planted) {

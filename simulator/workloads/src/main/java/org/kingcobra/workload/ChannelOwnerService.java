@@ -35,9 +35,11 @@ final class ChannelOwnerService {
     private static final int ROUNDS_PER_INCLUSION = 8;
 
     private final ServiceCell<Long> heard;
+    private final ServiceCell<Long> lastRound;
 
     private ChannelOwnerService(Definition service) {
         heard = service.cell("heard", Long.class, 0L);
+        lastRound = service.cell("last-round", Long.class, 0L);
         service.action(
                 OpenDepot.class,
                 (open, call) ->
@@ -47,6 +49,7 @@ final class ChannelOwnerService {
                 (alarm, call) ->
                         alarm.sensors().forEach(sensor -> call.call(new ExcludeSensor(alarm.channel(), sensor))));
         service.on(ClosedRound.class, (round, call) -> {
+            lastRound.set(round.round());
             if (heard.update(count -> count + 1) % ROUNDS_PER_INCLUSION == 0) {
                 call.call(new IncludeSensor(round.channel(), BridgedSensors.name(BridgedSensors.FAULTY)));
                 call.call(new SetHalfWidth(round.channel(), HalfWidth.parse("0.5+" + heard.get() % 10 + "%")));
@@ -57,6 +60,11 @@ final class ChannelOwnerService {
     /** How many rounds its listener has heard. */
     long heard() {
         return heard.get();
+    }
+
+    /** The round that its listener has heard last. */
+    long lastRound() {
+        return lastRound.get();
     }
 
     /** The bridge's command with this number, from 0. */

@@ -3,6 +3,7 @@ package org.kingcobra.workload;
 import static org.kingcobra.sim.check.InvariantId.FUSION_IS_SOUND;
 import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.kingcobra.fusion.FusionResult.Fused;
@@ -22,7 +23,7 @@ import org.kingcobra.sim.internal.check.ExecutorOutput;
  * Checks {@code fusion-is-sound} and {@code no-false-accusation}. The invariant {@code fusion-is-sound}: a fused
  * interval lies within the hull of the honest readings, and contains the true value if no sensor was missing
  * (docs/explanation/fusion.md). The invariant {@code no-false-accusation}: no honest sensor is convicted, and a held
- * value is evidence once. The {@link ChannelOwnerService} must keep its channel, hear exactly its rounds, and get the
+ * value is evidence once. The {@link ChannelOwnerService} must keep its channel, hear exactly its rounds in order, and get the
  * truth in each.
  */
 final class SensorInvariants implements Check {
@@ -31,7 +32,7 @@ final class SensorInvariants implements Check {
     private final Violations findings;
     private final BridgedSensors held = new BridgedSensors();
     private long checked;
-    private long depotRounds;
+    private final List<Long> depotRounds = new ArrayList<>();
 
     /** @param honest the number of honest sensors, which come first */
     SensorInvariants(FusionConfig config, int honest, Violations findings) {
@@ -87,7 +88,7 @@ final class SensorInvariants implements Check {
 
     private void judgeDepot(Executed event) {
         for (ClosedRound round : closedIn(event, ChannelOwnerService.CHANNEL)) {
-            depotRounds++;
+            depotRounds.add(round.round());
             if (round.value()
                     .filter(value -> value.estimate().compareTo(ChannelOwnerService.TRUTH) == 0)
                     .isEmpty()) {
@@ -100,12 +101,19 @@ final class SensorInvariants implements Check {
                         round + " was fused with the excluded sensor, or without an honest one");
             }
         }
-        long heard = event.executor().service(ChannelOwnerService.class).heard();
-        if (heard != depotRounds) {
+        ChannelOwnerService owner = event.executor().service(ChannelOwnerService.class);
+        int heard = Math.toIntExact(owner.heard());
+        boolean isInOrder =
+                heard == 0 || (heard <= depotRounds.size() && depotRounds.get(heard - 1) == owner.lastRound());
+        boolean isWorkDue = event.executor().queueHeads().stream()
+                .anyMatch(head -> head.owner().equals(ChannelOwnerService.MOUNT.name())
+                        && head.dueMicros() <= event.executor().agreedTimeMicros());
+        if (!isInOrder || (heard < depotRounds.size() && !isWorkDue)) {
             findings.add(
                     FUSION_IS_SOUND,
                     event,
-                    "the owning service has heard " + heard + " rounds, but its channel had " + depotRounds);
+                    "the owning service has heard " + heard + " rounds up to " + owner.lastRound()
+                            + ", but its channel had " + depotRounds);
         }
         if (heard > 0
                 && event.executor()

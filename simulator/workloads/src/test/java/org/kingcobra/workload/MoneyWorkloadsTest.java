@@ -17,10 +17,10 @@ import org.kingcobra.sim.scenario.Scenario;
 /** The workloads that compare the ledger and the market with their models. */
 class MoneyWorkloadsTest {
     @ParameterizedTest
-    @CsvSource({"ledger, 20", "commerce, 150"})
+    @CsvSource({"ledger, 1, 20", "commerce, 2, 150", "commerce, 3, 150"})
     @Tag("full")
-    void aShortRunViolatesNothingAndReplaysExactly(String workload, int operations) {
-        Scenario generated = Simulation.generate(1, 4, workload);
+    void aShortRunViolatesNothingAndReplaysExactly(String workload, long seed, int operations) {
+        Scenario generated = Simulation.generate(seed, 4, workload);
         Scenario scenario = generated.with(generated.load().withOperations(operations));
 
         SimReport report = Simulation.run(scenario);

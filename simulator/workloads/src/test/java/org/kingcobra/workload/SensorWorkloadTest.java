@@ -85,6 +85,7 @@ class SensorWorkloadTest {
             for (int sensor = 0; sensor < SENSORS.size(); sensor++) {
                 ask(SENSORS.get(sensor), actors.get(sensor));
             }
+            harness.advance(Duration.ofMillis(1)); // The depot hears its rounds.
         }
     }
 

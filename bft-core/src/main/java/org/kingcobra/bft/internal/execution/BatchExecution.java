@@ -309,8 +309,8 @@ final class BatchExecution {
         for (int position = 0; position < env.services().count(); position++) {
             calls.add(notifyOfTime(position, reading, Service::onClockReading));
         }
-        new DueWorkRunner(env, sequence, listener, (position, timeMicros) -> {
-                    Transition call = notifyOfTime(position, at(timeMicros, reading), Service::onTime);
+        new DueWorkRunner(env, sequence, listener, (position, timeMicros, callback) -> {
+                    Transition call = notifyOfTime(position, at(timeMicros, reading), callback);
                     calls.add(call);
                     return call.reply().isDone();
                 })

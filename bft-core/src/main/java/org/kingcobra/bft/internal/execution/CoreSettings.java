@@ -4,6 +4,7 @@ import static org.kingcobra.bft.service.ChangeSetting.STORED_MEBIBYTES_MAX;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
@@ -13,6 +14,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.governance.StorageLimit;
 import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.internal.typed.ListLateWork;
 import org.kingcobra.bft.internal.typed.RequestTarget;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -20,22 +22,28 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 
-/** Offers the {@link StorageLimit} as a group setting, through the same two requests as a service offers its settings. */
+/**
+ * The typed requests of the executor itself. It answers {@link ListLateWork}, and offers the {@link StorageLimit} as a group
+ * setting, through the same two requests as a service offers its settings.
+ */
 final class CoreSettings implements RequestTarget {
     private static final String COMMAND = CoreState.NAME + ChangeSetting.COMMAND;
     private static final String QUERY = CoreState.NAME + ChangeSetting.QUERY;
+    private static final String LATE_WORK = RecordCodec.of(ListLateWork.class).name();
 
     private final StorageLimit limit;
     private final boolean hasAuthority;
+    private final Supplier<ListLateWork.Listing> lateWork;
 
-    CoreSettings(StorageLimit limit, boolean hasAuthority) {
+    CoreSettings(StorageLimit limit, boolean hasAuthority, Supplier<ListLateWork.Listing> lateWork) {
         this.limit = limit;
         this.hasAuthority = hasAuthority;
+        this.lateWork = lateWork;
     }
 
     @Override
     public boolean handles(String name) {
-        return (name.equals(COMMAND) || name.equals(QUERY)) && hasLimit();
+        return name.equals(LATE_WORK) || ((name.equals(COMMAND) || name.equals(QUERY)) && hasLimit());
     }
 
     @Override
@@ -64,8 +72,8 @@ final class CoreSettings implements RequestTarget {
 
     @Override
     public Reply call(NamedRequest request, Ordered command, Context context) {
-        if (request.name().equals(QUERY)) {
-            return list();
+        if (!request.name().equals(COMMAND)) {
+            return list(request);
         } else if (!command.client().equals(ClientId.AUTHORITY)) {
             return context.propose(request.encode());
         }
@@ -75,12 +83,15 @@ final class CoreSettings implements RequestTarget {
 
     @Override
     public Reply ask(NamedRequest query, Requester reader) {
-        return query.name().equals(QUERY)
-                ? list()
-                : Reply.refused(CoreStatus.NOT_READABLE, CoreReason.NOT_A_QUERY.with(query.name()));
+        return query.name().equals(COMMAND)
+                ? Reply.refused(CoreStatus.NOT_READABLE, CoreReason.NOT_A_QUERY.with(query.name()))
+                : list(query);
     }
 
-    private Reply list() {
+    private Reply list(NamedRequest query) {
+        if (query.name().equals(LATE_WORK)) {
+            return Reply.done(RecordCodec.of(ListLateWork.Listing.class).encode(lateWork.get()));
+        }
         return Reply.done(
                 RecordCodec.of(ChangeSetting.Settings.class).encode(new ChangeSetting.Settings(List.of(current()))));
     }

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.common.io.BaseEncoding;
 import com.google.protobuf.ByteString;
@@ -133,7 +134,7 @@ final class CoreState {
      */
     void inherit(CoreState old, long lastOperation, long clockMicros) {
         idFloor.set(clockMicros > old.idFloor.get() ? clockMicros : old.idFloor.get() + ID_GAP);
-        time.set(new AgreedTime(time.get().latestMicros(), old.time.get().nowMicros()));
+        time.set(old.time.get().withClocks(time.get().clocks()));
         old.events.topics.view().forEach(events.topics::put);
         events.highestForgotten.set(old.events.highestForgotten.get());
         parties.inherit(old.parties);
@@ -209,17 +210,30 @@ final class CoreState {
         return Codec.message(
                 AgreedTimeState.parser(),
                 time -> AgreedTimeState.newBuilder()
-                        .addAllLatestMicros(time.latestMicros())
+                        .addAllClocks(Lists.transform(
+                                time.clocks(),
+                                clock -> AgreedTimeState.Voter.newBuilder()
+                                        .setMicros(clock.micros())
+                                        .setGapSeconds(clock.gapSeconds())
+                                        .setConfirmedMicros(clock.confirmedMicros())
+                                        .build()))
+                        .setOutageMicros(time.outageMicros())
                         .setNowMicros(time.nowMicros())
                         .build(),
                 state -> {
-                    int replicaCount = state.getLatestMicrosCount();
+                    int replicaCount = state.getClocksCount();
                     checkArgument(
                             replicaCount == size.n() || !genesis.authorityKeys().isEmpty(),
                             "expected readings of %s replicas, got %s",
                             size.n(),
                             replicaCount);
-                    return new AgreedTime(state.getLatestMicrosList(), state.getNowMicros());
+                    return new AgreedTime(
+                            Lists.transform(
+                                    state.getClocksList(),
+                                    clock -> new AgreedTime.VoterClock(
+                                            clock.getMicros(), clock.getGapSeconds(), clock.getConfirmedMicros())),
+                            state.getNowMicros(),
+                            state.getOutageMicros());
                 });
     }
 

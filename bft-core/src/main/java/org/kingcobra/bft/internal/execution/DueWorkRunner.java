@@ -2,45 +2,55 @@ package org.kingcobra.bft.internal.execution;
 
 import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
 
+import com.google.common.collect.Lists;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.typed.QueueHead;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * Runs the due work of all services in the order of its due times, for one clock reading.
+ * Runs the due work of one clock reading.
  *
- * <p>Agreed time jumps after an outage. If each service then caught up by itself, an escrow could expire before an earlier timer
- * of another service has released it. So this class repeats one step: find the service with the earliest
- * {@link Service#nextDueMicros}, and call its {@link Service#onTime} with that time. Of equal times, the service with the lower tag
- * comes first.
+ * <p>With one queue for all, a backlog in any service would delay the deadlines of every other. So each service owns a queue,
+ * which also holds the timers that other services keep for it. A queue runs in the order of its due times, and of equal times
+ * the work of the service with the lower tag comes first. That order is the same however the work is divided among readings.
  *
- * <p>The choice depends on the services' state alone. So the order is the same however the work is divided among readings, and a
- * backlog needs no state of its own. A reading begins no further call after {@link #STEPS_MAX} steps.
+ * <p>The owners with due work share {@link #STEPS_MAX} equally. An owner begins work while it has some of its share left, so each
+ * makes progress in every reading. The part that they leave goes to the owner that has spent least.
  *
  * <p>A service whose call fails or changes nothing is left out until the next reading, so that it holds up no other.
  */
 final class DueWorkRunner {
-    /** The budget of one clock reading, for all services together. */
+    /** The budget of one clock reading, for all owners together. */
     private static final long STEPS_MAX = EnvelopeWork.CLIENT_STEPS_MAX;
 
-    /** The cost of asking one service for its next due time. */
+    /** The cost of asking one service for its next work. */
     private static final long LOOKUP_STEPS = 32;
 
-    /** Calls {@link Service#onTime} atomically. */
+    /** Calls a service atomically, which sees the given time. */
     interface Caller {
         /** Returns false if the call has failed, and is undone. */
-        boolean onTime(int position, long timeMicros);
+        boolean call(int position, long timeMicros, CommandContext.TimeCallback callback);
     }
 
-    private record Next(int position, long dueMicros) {}
+    private record Next(String owner, int position, long dueMicros) {}
 
     private final BatchExecutor.Environment env;
     private final long sequence;
     private final Caller caller;
     private final BatchExecutor.OperationListener listener;
+
+    /** The steps of each owner that has had due work in this reading. */
+    private final Map<String, Long> spent = new TreeMap<>();
 
     private final BitSet failed = new BitSet();
     /** The services that have failed, or have changed nothing although their work was due. */
@@ -54,18 +64,39 @@ final class DueWorkRunner {
         this.caller = caller;
     }
 
-    /** Runs due work until the budget ends. Then reports to every service the time up to which all work is done. */
+    /** Runs due work until the budget ends. Then reports to every service the time up to which its work is done. */
     void runUntil(long nowMicros) {
-        Optional<Next> next = earliest(nowMicros);
-        for (long steps = 0; next.isPresent() && steps < STEPS_MAX; next = earliest(nowMicros)) {
-            steps += run(next.get()) + LOOKUP_STEPS * env.services().count();
+        List<Next> due = dueAt(nowMicros);
+        for (Optional<Next> next = choose(due); next.isPresent(); next = choose(due)) {
+            spent.merge(
+                    next.get().owner,
+                    run(next.get()) + LOOKUP_STEPS * env.services().count(),
+                    Long::sum);
+            due = dueAt(nowMicros);
         }
-        long doneMicros = next.map(waiting -> waiting.dueMicros - 1).orElse(nowMicros);
-        for (int position = 0; position < env.services().count() && doneMicros > 0; position++) {
-            if (!failed.get(position)) {
-                var unusedSuccess = caller.onTime(position, doneMicros);
+        long[] doneMicros = new long[env.services().count()];
+        Arrays.fill(doneMicros, nowMicros);
+        Lists.reverse(due).forEach(waiting -> doneMicros[waiting.position] = waiting.dueMicros - 1);
+        for (int position = 0; position < doneMicros.length; position++) {
+            if (!failed.get(position) && doneMicros[position] > 0) {
+                var unusedSuccess = caller.call(position, doneMicros[position], Service::onTime);
             }
         }
+    }
+
+    private Optional<Next> choose(List<Next> due) {
+        due.forEach(next -> spent.putIfAbsent(next.owner, 0L));
+        long total = spent.values().stream().mapToLong(Long::longValue).sum();
+        return due.stream()
+                .filter(next -> spentBy(next) < STEPS_MAX / spent.size())
+                .findFirst()
+                .or(() -> due.stream()
+                        .filter(next -> total < STEPS_MAX)
+                        .reduce((first, later) -> spentBy(later) < spentBy(first) ? later : first));
+    }
+
+    private long spentBy(Next next) {
+        return spent.getOrDefault(next.owner, 0L);
     }
 
     /** Returns the steps that the call has taken. */
@@ -73,40 +104,59 @@ final class DueWorkRunner {
         WorkMeter work = env.journal().work();
         long stepsBefore = work.stepsLeft();
         int mark = env.journal().mark();
-        failed.set(next.position, !caller.onTime(next.position, next.dueMicros));
-        leftOut.set(next.position, failed.get(next.position) || env.journal().mark() == mark);
-        listener.ranDueWork(env.services().name(next.position), next.dueMicros);
+        boolean isDone = caller.call(next.position, next.dueMicros, (service, due, context) -> {
+            if (service instanceof Dispatcher typed) {
+                typed.runNext(next.owner, due, context);
+            } else {
+                service.onTime(due, context);
+            }
+        });
+        failed.set(next.position, !isDone);
+        leftOut.set(next.position, !isDone || env.journal().mark() == mark);
+        listener.ranDueWork(next.owner, env.services().name(next.position), next.dueMicros);
         return stepsBefore - work.stepsLeft();
     }
 
-    private Optional<Next> earliest(long nowMicros) {
-        Optional<Next> earliest = Optional.empty();
+    /** The heads that are due, by their due times and then by the tags of their services. */
+    private List<Next> dueAt(long nowMicros) {
+        List<Next> due = new ArrayList<>();
         for (int position = 0; position < env.services().count(); position++) {
-            OptionalLong due = leftOut.get(position) ? OptionalLong.empty() : nextDueMicros(env, position, sequence);
-            leftOut.set(position, due.isEmpty());
-            long dueMicros = Math.max(0, due.orElse(Long.MAX_VALUE));
-            if (dueMicros < earliest.map(Next::dueMicros).orElse(Long.MAX_VALUE) && dueMicros <= nowMicros) {
-                earliest = Optional.of(new Next(position, dueMicros));
+            Optional<List<QueueHead>> heads =
+                    leftOut.get(position) ? Optional.empty() : headsOf(env, position, sequence);
+            leftOut.set(position, heads.isEmpty());
+            for (QueueHead head : heads.orElse(List.of())) {
+                if (head.dueMicros() <= nowMicros) {
+                    due.add(new Next(head.owner(), position, Math.max(0, head.dueMicros())));
+                }
             }
         }
-        return earliest;
+        due.sort(Comparator.comparingLong(Next::dueMicros));
+        return due;
     }
 
     /** Asks one service, and changes nothing. The result is empty if the service throws. */
     @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
-    static OptionalLong nextDueMicros(BatchExecutor.Environment env, int position, long sequence) {
+    static Optional<List<QueueHead>> headsOf(BatchExecutor.Environment env, int position, long sequence) {
         String name = env.services().name(position);
         int mark = env.journal().mark();
         env.journal().work().start(EnvelopeWork.CLIENT_STEPS_MAX);
         try {
-            return OptionalLong.of(env.requests()
-                    .observed(
-                            () -> "nextDueMicros of the service " + name,
-                            env.services().at(position)::nextDueMicros));
+            Service service = env.services().at(position);
+            List<QueueHead> heads = service instanceof Dispatcher typed
+                    ? typed.queueHeads()
+                    : List.of(new QueueHead(
+                            name,
+                            env.requests()
+                                    .observed(() -> "nextDueMicros of the service " + name, service::nextDueMicros),
+                            "onTime",
+                            0));
+            return Optional.of(heads.stream()
+                    .filter(head -> head.dueMicros() < Long.MAX_VALUE)
+                    .toList());
         } catch (Throwable thrown) {
             stopUnlessCommon(thrown);
             env.failures().add(new ServiceFailure(name, "nextDueMicros at batch " + sequence, thrown));
-            return OptionalLong.empty();
+            return Optional.empty();
         } finally {
             env.journal().undoTo(mark);
             env.journal().work().start(Long.MAX_VALUE);

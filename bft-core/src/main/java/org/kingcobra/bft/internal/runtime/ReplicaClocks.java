@@ -158,7 +158,7 @@ public final class ReplicaClocks {
     }
 
     private List<CompletableFuture<Reply>> report(long readingMicros) {
-        ByteString reading = CoreCommands.clockReading(readingMicros, /* isRunning= */ periodNanos > 0);
+        ByteString reading = CoreCommands.clockReading(readingMicros, periodMicros());
         return replicas.stream()
                 .filter(ReplicaHandle::isRunning)
                 .map(replica -> replica.submitAsReplica(reading))

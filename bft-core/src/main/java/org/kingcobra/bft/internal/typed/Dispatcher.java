@@ -53,6 +53,12 @@ public interface Dispatcher extends RequestTarget, ServiceAdapter {
     /** Whether a migration or a new index has entries left to rewrite. That work has no due time, and needs clock readings. */
     boolean isBackfilling();
 
+    /** Its next work of each kind, in its own queue and in those of other services. */
+    List<QueueHead> queueHeads();
+
+    /** Runs the earliest of its {@link #queueHeads} in one owner's queue. */
+    void runNext(String owner, Ordered due, Context context);
+
     /**
      * The explanation of the refusal, if the active version has this request or event with types that the hashes do not
      * fit.

@@ -58,7 +58,7 @@ class ClockScheduleTest {
                     .get(replica)
                     .isDue(now, epoch, new StateTime(1, time.nowMicros(), Long.MAX_VALUE, 1), false)) {
                 schedules.get(replica).reported(now, epoch);
-                time = time.after(replica, epoch);
+                time = time.after(replica, epoch, 10);
                 readings += now >= hour ? 1 : 0;
             }
             assertTrue(now < hour || 24 * hour + now - time.nowMicros() < 3_000_000, "a leader may propose");
@@ -83,7 +83,7 @@ class ClockScheduleTest {
             StateTime state = new StateTime(1, time.nowMicros(), Long.MAX_VALUE, size.f());
             if ((now < minute || replica >= size.f()) && schedules.get(replica).isDue(now, minute + now, state, true)) {
                 schedules.get(replica).reported(now, minute + now);
-                time = time.after(replica, minute + now);
+                time = time.after(replica, minute + now, 10);
                 readings += now < minute ? 1 : 0;
             }
             assertTrue(look < replicas || minute + now - time.nowMicros() <= ageMicrosMax, "the age at " + now);

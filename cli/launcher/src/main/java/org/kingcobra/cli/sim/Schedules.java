@@ -74,9 +74,9 @@ record Schedules(
             case 11 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0, geography);
             case 15 -> new Schedules(seed, replicas, kinds, workload, 0, further, geography);
             case 20 -> new Schedules(seed, replicas, kinds, workload, further, 0, geography);
-            case 2, 7, 13, 17, 19 -> standalone(CoreWorkload.NAME);
+            case 2, 7, 13, 17 -> standalone(CoreWorkload.NAME);
             case 5, 16 -> new Schedules(seed, replicas, kinds, Optional.of("ledger"), 0, 0, geography);
-            case 9, 21 -> standalone(CommerceWorkload.NAME);
+            case 9, 14, 19, 21 -> standalone(CommerceWorkload.NAME);
             case 10, 22 -> standalone(ConsortiumWorkload.NAME);
             case 23 -> standalone(AccidentsWorkload.NAME);
             default -> this;

@@ -165,7 +165,8 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
         Matter matter = open.matter();
         return "case=" + open.number() + " offence=" + SafeText.json(matter.offence()) + " claimant="
                 + names.name(matter.claimant()) + " accused="
-                + names.name(matter.accused()) + " phase=" + open.phase() + " until=" + seconds(open.deadline())
+                + names.name(matter.accused()) + " phase=" + open.phase()
+                + (open.phase() == CourtCase.Phase.WAITING ? "" : " until=" + seconds(open.deadline()))
                 + " awaits="
                 + open.awaited().stream().map(names::name).collect(Collectors.joining(","));
     }

@@ -107,7 +107,10 @@ public final class StatusCommand extends Subcommand {
             int formatVersion,
             Instant certificateExpiry,
             List<RoundTripJson> roundTrips,
-            Optional<CatchUpJson> catchUp) {}
+            Optional<CatchUpJson> catchUp,
+            List<ServiceJson> services) {}
+
+    private record ServiceJson(String name, int tag) {}
 
     private record CatchUpJson(String stage, long done, long total) {
         CatchUpJson(CatchUpProgress progress) {
@@ -304,7 +307,10 @@ public final class StatusCommand extends Subcommand {
                                         .map(each -> new RoundTripJson(
                                                 each.getKey(), TimeUnit.MICROSECONDS.convert(each.getValue())))
                                         .toList(),
-                                own.catchUp().map(CatchUpJson::new))),
+                                own.catchUp().map(CatchUpJson::new),
+                                own.services().stream()
+                                        .map(service -> new ServiceJson(service.name(), service.tag()))
+                                        .toList())),
                 replica.problem());
     }
 

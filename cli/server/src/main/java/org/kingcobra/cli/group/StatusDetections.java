@@ -102,13 +102,15 @@ final class StatusDetections {
     private static String line(ServiceHealth health, List<ServiceWarning> alike) {
         ServiceWarning first = alike.get(0);
         boolean accuses = first.evidence().isPresent();
+        boolean showsReasons = accuses || first.kind().isOfAService();
+        String beforeReason = accuses ? " for " : ": ";
         return (accuses ? CaseFormat.LOWER_CAMEL.to(CaseFormat.UPPER_CAMEL, first.evidenceWord()) + ": " : "")
                 + health.headline(first.kind(), alike.size())
                 + alike.stream()
                         .limit(NAMES_SHOWN)
-                        .map(each -> each.name() + (accuses ? " for " + each.reason() : ""))
+                        .map(each -> each.name() + (showsReasons ? beforeReason + each.reason() : ""))
                         .collect(Collectors.joining(
                                 ", ", " (", alike.size() > NAMES_SHOWN ? "; --json lists more). " : "). "))
-                + first.kind().advice();
+                + health.advice(first.kind());
     }
 }

@@ -25,6 +25,7 @@ import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.QuerySource;
@@ -32,6 +33,7 @@ import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.console.ServiceWarning.Kind;
 import org.kingcobra.console.ServiceWarning.Owner;
+import org.kingcobra.console.WaitingWork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +60,7 @@ final class ServiceMeters implements AutoCloseable {
             .build());
 
     private Optional<List<ServiceWarning>> warnings = Optional.empty();
+    private WaitingWork waiting = WaitingWork.NONE;
     private boolean hasFailed;
     private volatile String text = "";
 
@@ -102,7 +105,9 @@ final class ServiceMeters implements AutoCloseable {
         boolean isCurrent = health == Health.READY || (health == Health.SLOW_DISK && pendingSyncSeconds == 0);
         if (isCurrent) {
             try {
-                warnings = Optional.of(services.get().alerts());
+                ServiceHealth read = services.get();
+                warnings = Optional.of(read.alerts());
+                waiting = read.waiting();
                 hasFailed = false;
             } catch (RuntimeException e) {
                 if (!hasFailed && !thread.isShutdown()) {
@@ -127,6 +132,12 @@ final class ServiceMeters implements AutoCloseable {
                 }
             }
         });
+        for (LateWork oldest : waiting.overdue()) {
+            Gauge.builder("kingcobra.overdue.work.seconds", oldest.overdue()::toSeconds)
+                    .description("The age of a service's oldest overdue work")
+                    .tag("service", oldest.owner())
+                    .register(registry);
+        }
         text = registry.scrape();
         registry.close();
     }
@@ -141,7 +152,7 @@ final class ServiceMeters implements AutoCloseable {
                     .and("offence", isListed && warning.evidence().isPresent() ? SafeText.line(warning.reason()) : ""));
         }
         Gauge.builder("kingcobra.service.warnings", series::size)
-                .description("Sensors, keys, channels or types that need attention")
+                .description("Services, sensors, keys, channels or types that need attention")
                 .tags(tags)
                 .register(registry);
         series.forEachEntry((labels, count) -> Gauge.builder("kingcobra.service.warning.subjects", () -> count)

@@ -1,6 +1,7 @@
 package org.kingcobra.cli.mqtt;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,7 @@ final class ChannelBridge {
                         ? ", which is more than tau. So the results trust it and its broker"
                         : ""));
         readingBuffer = new ReadingBuffer(routes, config, log);
+        readingBuffer.markFed(clock.instant());
         echo = new SilenceWatch(
                 routes.output("counts"),
                 Duration.ZERO,
@@ -121,12 +123,14 @@ final class ChannelBridge {
 
     /** Submits as many values as wait now. The sensors take turns, so no value waits behind another sensor's flood. */
     void feed() {
+        Instant start = clock.instant();
         int left = readingBuffer.size();
         while (left > 0 && readingBuffer.size() > 0) {
             List<SensorValue> turn = readingBuffer.take(SIGNATURES_PER_COMMAND);
             submit(turn);
             left -= turn.size();
         }
+        readingBuffer.markFed(start);
     }
 
     /** Values without an answer wait again: they have times, so a repetition does no harm. */

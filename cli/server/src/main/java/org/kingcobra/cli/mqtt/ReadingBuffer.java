@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.fusion.service.ChannelRules;
@@ -30,6 +31,9 @@ final class ReadingBuffer {
 
     private static final int SILENT_ROUNDS_MAX = 3;
 
+    /** The further values that a channel keeps during an outage of the group. */
+    private static final int OUTAGE_VALUES_MAX = 32_768;
+
     /** The fate of a value that counts from the next round on. */
     private static final String HELD = "HELD";
 
@@ -40,7 +44,7 @@ final class ReadingBuffer {
         BAD_STATUS,
         /** The broker has stored the message, which may be of any age. */
         RETAINED,
-        /** The sensor has more rounds waiting than can be open, so its oldest has left. */
+        /** The sensor has more rounds waiting than the buffer holds, so its oldest has left. */
         OVERFLOW
     }
 
@@ -63,6 +67,7 @@ final class ReadingBuffer {
     private final Map<String, SilenceWatch> watches = new TreeMap<>();
 
     private FusionConfig config;
+    private Optional<Instant> fed = Optional.empty();
 
     ReadingBuffer(ChannelRoutes routes, FusionConfig config, Consumer<String> log) {
         this.routes = routes;
@@ -210,9 +215,21 @@ final class ReadingBuffer {
             count(FusionStatus.OTHER_UNIT.name(), value, now);
         } else if (rounds.putIfAbsent(rules.closeRule().roundAt(value.time().orElseThrow()), value) != null) {
             count(FusionStatus.FIRST_READING_STANDS.name(), value, now);
-        } else if (rounds.size() > rules.closeRule().roundsAtOnce()) {
+        } else if (rounds.size() > roundsMax(now)) {
             count(Dropped.OVERFLOW.name(), rounds.pollFirstEntry().getValue(), now);
         }
+    }
+
+    /** An outage of the group extends the grace, so there is also room for the rounds since the group last answered. */
+    private long roundsMax(Instant now) {
+        ChannelRules.CloseRule rule = config.rules().closeRule();
+        long missed = fed.map(time -> rule.roundAt(now) - rule.roundAt(time)).orElse(0L);
+        return rule.roundsAtOnce() + Math.max(0, Math.min(missed, OUTAGE_VALUES_MAX / waiting.size()));
+    }
+
+    /** Notes that the group has answered for the values that waited at this time. */
+    synchronized void markFed(Instant time) {
+        fed = Optional.of(time);
     }
 
     /** Removes all waiting values, oldest first. */

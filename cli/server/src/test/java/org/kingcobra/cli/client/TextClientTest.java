@@ -139,6 +139,21 @@ class TextClientTest {
     }
 
     @Test
+    void theAuthorityListsAndRefundsTheEscrowsOfAService() throws UsageException {
+        assertDialogue("""
+                authority mint 100 bob => OK .*
+                authority mint 20 alice => OK .*
+                bob join Bob => OK .*
+                bob define 1 translation => OK .*
+                bob offer 1 french 20 60 => OK .*
+                alice request 1 20 hello => OK .*
+                authority call mac.EscrowsOf {"serviceTag":4,"after":0} => OK .*"number":"1".*"value":"20".*
+                authority call mac.RefundEscrows {"serviceTag":4,"first":1,"last":5000} => OK.*
+                bob reply $R bonjour => REFUSED ESCROW_UNKNOWN the authority has returned the price .*
+                """);
+    }
+
+    @Test
     void disputesAndCitations() throws UsageException {
         assertDialogue("""
                 authority mint 200 bob 100 => OK .*

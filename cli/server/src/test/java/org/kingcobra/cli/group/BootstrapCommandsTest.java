@@ -142,6 +142,7 @@ class BootstrapCommandsTest {
                 .toArray(Mount[]::new);
         ServiceHarness group = ServiceHarness.ofParties(PARTIES, 3, mounts);
         ClientId friend = group.client("friend").id();
+        new GroupAuthority(group.client("a")).permit(friend);
         for (Command<?> command : List.<Command<?>>of(
                 new LedgerCommands.Mint(100, 1, friend),
                 new CourtCommands.Enrol(friend),

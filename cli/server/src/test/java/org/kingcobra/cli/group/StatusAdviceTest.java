@@ -23,6 +23,7 @@ import org.kingcobra.bft.Split;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
+import org.kingcobra.console.WaitingWork;
 
 class StatusAdviceTest {
     private static final Digest ONE = Digest.of(new byte[] {1});
@@ -160,8 +161,8 @@ class StatusAdviceTest {
                 .toList();
         List<String> lines = new ArrayList<>();
         StatusDetections detections = new StatusDetections(line -> lines.add(line.substring(0, line.indexOf('.'))));
-        detections.addServices(
-                new ServiceHealth(Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), keys));
+        detections.addServices(new ServiceHealth(
+                Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), WaitingWork.NONE, keys));
         detections.addTestimony(new GroupStatus(replicas), List.of());
         assertEquals(
                 List.of(

@@ -393,7 +393,7 @@ class AlertRulesTest {
     @ParameterizedTest
     @CsvSource({
         "1, KeySuspended@x MemberAlarmed@x SensorEquivocated@x SensorAlarmed@x SensorSilent@x SensorDrifts@x DetectionOff@x"
-                + " StaleChannel@x TypeWithoutSellers@x SilentArbiters@x",
+                + " StaleChannel@x TypeWithoutSellers@x SilentArbiters@x WorkKeepsFailing@x WorkOverdue@x CaseWaits@x",
         "4, ''"
     })
     void eachKindOfWarningHasAnAlertThatOneReplicaOfFourCannotRaise(int scraped, String alerts) throws Exception {
@@ -401,6 +401,19 @@ class AlertRulesTest {
         services(0, () -> ServiceMetersTest.withWarnings(ServiceWarning.Kind.values()));
         IntStream.range(1, scraped).forEach(id -> services(id, ServiceMetersTest::withWarnings));
         assertFiring(".+", alerts);
+    }
+
+    @Test
+    void oneReplicaOfFourCanNeitherHideWaitingWorkNorBlameAnotherService() throws Exception {
+        group("kingcobra", "ready ready ready ready", "");
+        IntStream.range(0, 4)
+                .forEach(id -> services(id, () -> ServiceMetersTest.withWaitingWork(id == 0 ? "bank" : "shop")));
+        for (int copy = 0; copy < 9; copy++) {
+            String labels = "job=\"kingcobra\",instance=\"r0\",kind=\"overdue_work\",replica=\"" + copy + "\"";
+            add("kingcobra_service_warnings", labels, "0x10");
+            add("kingcobra_service_warning_subjects", labels + ",subject=\"bank\"", "1x10");
+        }
+        assertFiring(".+", "WorkKeepsFailing@shop WorkOverdue@shop CaseWaits@shop");
     }
 
     @Test

@@ -123,6 +123,7 @@ class RunningGroupIT {
             assertEquals(
                     Set.of("write", "accept", "execute", "sync"), found("_count\\{phase=\"(\\w+)\".*} [1-9]", scraped));
             assertNamesAreReal(scraped + scrapeOfAParty(metrics) + "\n"
+                    + ServiceMetersTest.scrape(() -> ServiceMetersTest.withWaitingWork("shop"))
                     + ServiceMetersTest.scrape(() -> ServiceMetersTest.withWarnings(ServiceWarning.Kind.values())));
 
             int leader = (int) metrics.level(ReplicaMetrics.Level.LEADER);

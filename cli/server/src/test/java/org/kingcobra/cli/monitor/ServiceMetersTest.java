@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,12 +22,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.internal.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
+import org.kingcobra.console.WaitingWork;
 import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.WaitingCases;
 import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.SensorValue;
@@ -52,7 +56,22 @@ class ServiceMetersTest {
         List<ServiceWarning> warnings = Stream.of(kinds)
                 .map(kind -> new ServiceWarning(kind, "x", "x", ServiceWarning.Owner.NAMED, Optional.empty(), ""))
                 .toList();
-        return new ServiceHealth(Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), warnings);
+        return new ServiceHealth(
+                Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), WaitingWork.NONE, warnings);
+    }
+
+    /** Each of the services has two overdue timers, of which one fails, and a waiting case. */
+    static ServiceHealth withWaitingWork(String... services) {
+        List<LateWork> late = new ArrayList<>();
+        List<WaitingCases> cases = new ArrayList<>();
+        for (String service : services) {
+            late.add(new LateWork(service, "Pay", MINUTE.multipliedBy(2), 0));
+            late.add(new LateWork(service, "Remind", MINUTE, 3));
+            cases.add(new WaitingCases(service, 1, 1, Instant.EPOCH));
+        }
+        WaitingWork waiting = new WaitingWork(late, cases);
+        return new ServiceHealth(
+                Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), waiting, List.of());
     }
 
     static String scrape(Supplier<ServiceHealth> health) {
@@ -76,6 +95,12 @@ class ServiceMetersTest {
             town.measure(channel, 2_100, error);
             harness.advance(MINUTE);
         }
+    }
+
+    @Test
+    void aServiceReportsTheAgeOfItsOldestOverdueWork() {
+        String text = scrape(() -> withWaitingWork("shop"));
+        assertTrue(text.contains("kingcobra_overdue_work_seconds{replica=\"0\",service=\"shop\"} 120.0"), text);
     }
 
     @Test

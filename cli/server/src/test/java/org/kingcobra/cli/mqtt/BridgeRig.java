@@ -80,6 +80,6 @@ final class BridgeRig {
     }
 
     void reach(long second) {
-        group.advanceTo(1_000 * START.plusSeconds(second).toEpochMilli());
+        group.runTo(1_000 * START.plusSeconds(second).toEpochMilli());
     }
 }

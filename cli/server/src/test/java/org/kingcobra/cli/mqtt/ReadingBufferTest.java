@@ -27,6 +27,7 @@ import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.SensorValue;
 
 class ReadingBufferTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
@@ -161,6 +162,27 @@ class ReadingBufferTest {
         assertEquals(List.of(first, first), batches, "the first command has values of both sensors");
         String counts = bridge.counts().json();
         assertTrue(counts.endsWith("\"waiting\":0,\"BEYOND_THE_LIMITS\":1,\"ROUND_CLOSED\":200}"), counts);
+    }
+
+    @Test
+    void valuesThatArriveDuringAnOutageOfTheGroupCountAfterIt() throws UsageException, InterruptedException {
+        ServiceHarness group = ServiceHarness.with(FusionService.MOUNT);
+        group.advanceTo(NOW);
+        Client client = group.client(Identities.wellKnown("bridge"));
+        client.call(new CreateChannel("hall", config(1, "a").rules()));
+        ChannelRoutes routes =
+                ChannelRoutes.parse(List.of("hall=+"), List.of(), List.of()).get(0);
+        ChannelBridge bridge = new ChannelBridge(routes, client, group::agreedTime, log::add);
+        for (int second = 0; second < 60; second++) {
+            Instant time = NOW.plusSeconds(second);
+            bridge.readingBuffer().add(SensorValue.of("a", BigDecimal.ONE).at(time), time);
+        }
+        group.advanceTo(NOW.plusSeconds(60));
+
+        bridge.feed();
+
+        String counts = bridge.counts().json();
+        assertTrue(counts.endsWith("\"waiting\":0,\"ACCEPTED\":60}"), counts);
     }
 
     @Test

@@ -103,7 +103,7 @@ class TypedVerbsTest {
     void commandsAndQueriesAreAnsweredInJsonAndRefusalsByName() {
         assertDialogue("""
                 call Restock {"sku": "green tea", "amount": 5} => OK {"free":"5","held":"0"}
-                call Reserve {"sku":"green tea","amount":3,"time":"60s"} => OK {"id":"1","owner":"$ALICE","sku":"green tea","amount":3,"timer":{"dueMicros":"60000000","number":"1"}}
+                call Reserve {"sku":"green tea","amount":3,"time":"60s"} => OK {"id":"1","owner":"$ALICE","sku":"green tea","amount":3,"timer":{"number":"1"}}
                 call Reserve {"sku":"green tea","amount":3,"time":"PT1M"} => REFUSED OUT_OF_STOCK
                 call StockOf {"sku":"green tea"} => OK {"free":"2","held":"3"}
                 query StockOf {"sku":""} => OK {"free":"0","held":"0"}
@@ -153,7 +153,7 @@ class TypedVerbsTest {
                 describe zoo.Close => INVALID the group has no request or event .*
                 call zoo.Echo {"age":1} => INVALID zoo.Echo has no field "age".*
                 describe zoo.Echo => OK zoo: query zoo.Echo .*"fee": big_decimal} -> zoo.Echo;.* Bird = "KIWI";.*
-                describe Reserve => OK inventory: command Reserve {"sku": string, "amount": int32, "time": duration} -> Hold;   Hold = {"id": int64, "owner": client_id, "sku": string, "amount": int32, "timer": kingcobra.TimerId};   kingcobra.TimerId = {"dueMicros": int64, "number": int64}
+                describe Reserve => OK inventory: command Reserve {"sku": string, "amount": int32, "time": duration} -> Hold;   Hold = {"id": int64, "owner": client_id, "sku": string, "amount": int32, "timer": kingcobra.TimerId};   kingcobra.TimerId = {"number": int64}
                 """);
         group.switchTo(zoo.tag(), 2);
         assertDialogue("describe zoo.Close => OK zoo: command zoo.Close {} -> Done;   Done = \"DONE\"");
@@ -181,7 +181,7 @@ class TypedVerbsTest {
         group.advance(Duration.ofSeconds(1));
         assertEquals(
                 List.of("{\"hold\":{\"id\":\"1\",\"owner\":\"" + ALICE.toHex()
-                        + "\",\"sku\":\"tea\",\"amount\":3,\"timer\":{\"dueMicros\":\"500000\",\"number\":\"1\"}}}"),
+                        + "\",\"sku\":\"tea\",\"amount\":3,\"timer\":{\"number\":\"1\"}}}"),
                 lines);
     }
 

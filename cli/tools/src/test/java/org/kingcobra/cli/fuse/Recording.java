@@ -151,10 +151,10 @@ final class Recording {
                                     SensorValue.of(name, value).at(MINUTES.startOf(first + round % ROUNDS_AT_ONCE))));
                 }
             }
-            group.advanceTo(MINUTES.startOf(first + ROUNDS_AT_ONCE - 1));
+            group.runTo(1_000 * MINUTES.startOf(first + ROUNDS_AT_ONCE - 1).toEpochMilli());
             assertEquals(Set.of(FusionStatus.ACCEPTED), Set.copyOf(bridge.call(new SubmitValues("c", sent))));
             next = first + 3 * ROUNDS_AT_ONCE;
-            group.advanceTo(MINUTES.startOf(next));
+            group.runTo(1_000 * MINUTES.startOf(next).toEpochMilli());
             fused += bridge.call(new GetLatest("c", ROUNDS_AT_ONCE, Optional.empty())).stream()
                     .filter(closed -> closed.round() >= first && closed.result() instanceof Fused)
                     .count();

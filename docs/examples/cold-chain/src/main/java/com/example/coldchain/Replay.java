@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.*;
 import java.time.*;
+import java.time.temporal.ChronoUnit;
 import java.util.*;
 import java.util.stream.*;
 import org.kingcobra.bft.*;
@@ -99,21 +100,29 @@ public final class Replay {
     }
 
     private String ship(List<Minute> minutes) {
-        group.advanceTo(minutes.get(0).time());
+        // The last load may have ended after midnight. This one then starts later, at a whole minute.
+        runUntil(Collections.max(List.of(minutes.get(0).time(), group.agreedTime().plusSeconds(60).truncatedTo(ChronoUnit.MINUTES))));
+        Duration delay = Duration.between(minutes.get(0).time(), group.agreedTime());
         long id = group.client(shipper).call(new Book(carrier.id(), PRICE, limitCelsius, /* days= */ 2, ids(probes)));
         group.client(carrier).call(new PickUp(id));
         for (Minute minute : minutes) {
-            group.advanceTo(minute.time());
+            runUntil(minute.time().plus(delay));
             measure(id, minute);
         }
-        group.advance(Duration.ofSeconds(65)); // If a probe has lost its last message, that round closes only now.
+        group.advance(ColdChain.ROUNDS.grace().plusMinutes(1)); // If a probe has lost its last message, that round closes only now.
         Answer<Shipment> delivery = group.client(carrier).submit(new Deliver(id)).join();
+        delivery.value().ifPresent(delivered -> group.client(shipper).call(new Confirm(id)));
         Log log = group.client(shipper).call(new Track(id)).log();
         BigDecimal peak = log.peakCelsius().orElse(BigDecimal.valueOf(limitCelsius));
         String outcome = !delivery.isDone() ? "refunded: the probes show that it was too warm"
                 : peak.compareTo(BigDecimal.valueOf(limitCelsius)) < 0 ? "delivered" : dispute(id, peak);
         String shown = log.peakCelsius().map(celsius -> String.format(Locale.ROOT, "%5.2f C", celsius)).orElse("unknown");
         return String.format(Locale.ROOT, "%4d minutes, peak %s, faulty probes %s, %s", log.minutes(), shown, log.faultyProbes(), outcome);
+    }
+
+    /** A jump with advanceTo would be an outage of the group, which extends the deadlines. */
+    private void runUntil(Instant time) {
+        group.advance(Duration.between(group.agreedTime(), time));
     }
 
     /** The probes go on sending after a refund has deleted the channel. The group refuses those readings. */
@@ -138,7 +147,7 @@ public final class Replay {
             new Litigant(group.client(carrier), carrier).step().join();
             new Litigant(group.client(shipper), shipper).step().join();
             arbiters.forEach(key -> new Arbiter(group.client(key), key, key == arbiters.get(0) ? bribed : honest).step().join());
-            group.advance(Duration.ofSeconds(1)); // The next load may start within a minute.
+            group.advance(Duration.ofSeconds(1));
         }
         Verdict verdict = group.client(shipper).call(new CourtCommands.LookUpVerdict(number));
         return verdict.isForClaimant() ? "refunded: the arbiters uphold a claim" : "paid: the arbiters reject a claim";

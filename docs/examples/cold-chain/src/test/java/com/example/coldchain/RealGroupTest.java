@@ -43,6 +43,7 @@ class RealGroupTest {
             long id = shipper.call(new Book(carrier.id(), 100, 8, 2, ids(keys(3))));
             carrier.call(new PickUp(id));
             carrier.call(new Deliver(id));
+            shipper.call(new Confirm(id));
             shipper.call(new Claim(id, "The goods have thawed, and the probes were unplugged."));
 
             for (int tries = 0; tries < 1_200 && shipper.call(new Track(id)).stage() == Stage.DISPUTED; tries++) {

@@ -131,7 +131,8 @@ final class ClockReporter {
     private void send(ReplicaNode node, long reading) {
         lastOperation = Math.max(
                 lastOperation + 1, node.executor().firstFreeOperation(identity().id()));
-        ByteString envelope = group.identities().sign(replicaId, lastOperation, CoreCommands.clockReading(reading));
+        ByteString command = CoreCommands.clockReading(reading, group.session().clockPeriodMicros());
+        ByteString envelope = group.identities().sign(replicaId, lastOperation, command);
         group.publish(new ClockSent(group.nowMicros(), replicaId, reading));
         group.broadcast(replicaId, new SimMessage.Request(envelope));
         group.publish(new RequestArrived(group.nowMicros(), replicaId, envelope));

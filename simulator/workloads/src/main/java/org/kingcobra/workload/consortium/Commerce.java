@@ -208,7 +208,7 @@ final class Commerce {
         if (!oracle.market.sale(id).seller().equals(shop.id())) {
             testedGroup.advance(ModelSales.HOUR_MICROS);
         }
-        while (oracle.market.sale(id).dueMicros() <= testedGroup.state().agreedTimeMicros()) {
+        while (oracle.market.sale(id).dueMicros() <= oracle.market.nowMicros.get()) {
             testedGroup.advance(1_000); // Other timers may come first.
         }
         merchants.demand(bystander, new Money.Pay(shop.id(), 20L + 100L * random.below(80)));

@@ -29,7 +29,12 @@ record CommerceClients(GroupUnderTest testedGroup, CommerceOracle oracle) {
     }
 
     Reply govern(Request<?> request) {
-        return testedGroup.govern(AuthorityCommands.request(oracle.announce(NamedRequest.payloadOf(request), request)));
+        return govern(request, request);
+    }
+
+    /** @param meaning the form in which the oracle follows the request */
+    Reply govern(Request<?> request, Object meaning) {
+        return testedGroup.govern(AuthorityCommands.request(oracle.announce(NamedRequest.payloadOf(request), meaning)));
     }
 
     /** The parties change a setting of the court. */

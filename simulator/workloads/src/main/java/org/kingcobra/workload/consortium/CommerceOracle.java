@@ -8,8 +8,6 @@ import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,10 +79,14 @@ final class CommerceOracle {
     /** A transfer of single cents from a key that no model follows. */
     record Dust(ClientId receiver, int cents) {}
 
+    /** The authority's refund of the escrow that holds a price. */
+    record PriceRefund(RequestId sale) {}
+
     final ModelBalances balances;
     final ModelSales market;
 
     private final ModelJournal journal;
+    private final ModelJournal.Cell<Long> agreedMicros;
     private final SimReport.Marks marks;
     private final Map<ByteString, Object> sent = new LinkedHashMap<>();
 
@@ -96,11 +98,12 @@ final class CommerceOracle {
     /** The party that has filled its storage quota in the ledger. */
     private Optional<String> flooder = Optional.empty();
 
-    CommerceOracle(ModelJournal journal, SimReport.Marks marks) {
+    CommerceOracle(ModelJournal journal, SimReport.Marks marks, long lagMicros) {
         this.journal = journal;
         this.marks = marks;
+        agreedMicros = journal.cell(0L);
         balances = new ModelBalances(journal);
-        market = new ModelSales(journal, balances);
+        market = new ModelSales(journal, balances, lagMicros);
     }
 
     /** Notes the meaning of a payload before it is sent. */
@@ -165,13 +168,10 @@ final class CommerceOracle {
             balances.collect(client, collect.formerKey(), state);
         } else if (request instanceof Join join) {
             balances.join(client, join);
-        } else if (request instanceof ChangeSetting change) {
-            (switch (change.name()) {
-                        case "bond" -> balances.leastBond;
-                        case "feePerSeat" -> market.feePerSeat;
-                        default -> market.responseSeconds;
-                    })
-                    .set(Long.parseLong(change.value()));
+        } else if (request instanceof ChangeSetting change && !change.name().equals("responseSeconds")) {
+            (change.name().equals("bond") ? balances.leastBond : market.feePerSeat).set(Long.parseLong(change.value()));
+        } else if (request instanceof PriceRefund refund) {
+            market.refundPrice(market.sale(refund.sale()));
         } else if (request instanceof Dust dust) {
             balances.free.add(dust.receiver(), dust.cents());
         }
@@ -193,9 +193,16 @@ final class CommerceOracle {
         } else if (request instanceof Deliver goods) {
             market.deliver(market.awaiting(client, goods.request()));
         } else if (request instanceof DeclineRequest decline) {
-            decline(market.awaiting(client, decline.request()), state);
+            ModelSales.Sale sale = market.sale(decline.request());
+            if (sale.id().buyer().equals(client) && market.isOverdue(sale, ModelSales.SaleStage.ORDERED)) {
+                market.end(sale);
+            } else {
+                decline(market.awaiting(client, sale.id()), state);
+            }
         } else if (request instanceof AcceptGoods accept) {
-            settled.add(market.pay(market.disputable(client, accept.request())));
+            ModelSales.Sale sale = market.sale(accept.request());
+            boolean isOverdue = market.isOverdue(sale, ModelSales.SaleStage.DELIVERED);
+            settled.add(market.pay(isOverdue ? sale : market.disputable(client, sale.id())));
         } else if (request instanceof Dispute dispute) {
             market.dispute(market.disputable(client, dispute.request()));
         }
@@ -213,8 +220,9 @@ final class CommerceOracle {
 
     /** Ends a batch. No batch has both a clock reading and a step of a trade. */
     void endBatch(List<Object> events, BatchExecutor state) {
-        boolean hasAdvanced = state.agreedTimeMicros() > market.nowMicros.get();
-        market.nowMicros.set(state.agreedTimeMicros());
+        boolean hasAdvanced = state.agreedTimeMicros() > agreedMicros.get();
+        agreedMicros.set(state.agreedTimeMicros());
+        market.nowMicros.set(state.agreedTimeMicros() - state.outageMicros());
         for (Object event : events) {
             if (event instanceof Received received) {
                 balances.received(received.payment());
@@ -223,10 +231,7 @@ final class CommerceOracle {
             } else if (event instanceof RequestClosed closed && hasAdvanced) {
                 market.fail(due(closed.request().id(), ModelSales.SaleStage.ORDERED), /* hasRoom= */ true, state);
             } else if (event instanceof Verdict verdict && verdict.ground() instanceof Verdict.Decision decision) {
-                if (hasAdvanced) {
-                    market.runAt(ChronoUnit.MICROS.between(Instant.EPOCH, verdict.at()));
-                }
-                settled.add(market.decide(market.sale(decision.request().orElseThrow()), decision.outcome()));
+                settled.add(market.decide(market.sale(decision.request().orElseThrow()), decision));
             } else if (event instanceof TradeSettled actual) {
                 expect(
                         "the settlement",
@@ -237,9 +242,6 @@ final class CommerceOracle {
                         actual);
             }
         }
-        market.endDueWork(state.activeServices().values().stream()
-                .mapToLong(service -> service.nextDueMicros() - 1)
-                .reduce(state.agreedTimeMicros(), Math::min));
         InvariantViolationException.unless(settled.isEmpty(), DEADLINES_ARE_MET, "no event announces %s", settled);
         if (!sent.isEmpty() && (hasChanged || hasAdvanced)) {
             compareSales(state);
@@ -255,7 +257,6 @@ final class CommerceOracle {
                 DEADLINES_ARE_MET,
                 "a timer ends %s too early",
                 id);
-        market.runAt(sale.dueMicros());
         return sale;
     }
 
@@ -266,10 +267,8 @@ final class CommerceOracle {
     private void compareSales(BatchExecutor state) {
         MarketService service = state.service(MarketService.class);
         market.sales.forEach((id, sale) -> {
-            // A dispute window is a delay, which a running clock lengthens by the age limit.
-            long lateMicros = sale.stage() == ModelSales.SaleStage.DELIVERED ? ModelDelays.AGE_MICROS_MAX : 0;
             InvariantViolationException.unless(
-                    sale.dueMicros() > state.agreedTimeMicros() - lateMicros || hasOverdueWork(state),
+                    !market.isOverdue(sale, sale.stage()) || hasOverdueWork(state),
                     DEADLINES_ARE_MET,
                     "%s outlasts its deadline",
                     id);

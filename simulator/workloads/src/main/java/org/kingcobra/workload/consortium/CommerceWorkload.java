@@ -12,12 +12,18 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
-/** The {@link Commerce} of a consortium on one executor, which takes far more steps in a second. */
+/**
+ * The {@link Commerce} of a consortium on one executor, which takes far more steps in a second. With an odd seed, the
+ * hostile party mounts a {@link DelayAttack} instead.
+ */
 public final class CommerceWorkload extends StandaloneWorkload {
     public static final String NAME = "commerce";
 
     private static final List<String> PARTIES = List.of("acme", "bolt", "cedar", "delta");
-    private static final String HOSTILE = "delta";
+    static final String HOSTILE = "delta";
+
+    /** A second of an attack has the commands of several steps. */
+    private static final int STEPS_PER_SECOND = 4;
 
     public CommerceWorkload() {
         super(NAME, 400, "commands");
@@ -26,10 +32,15 @@ public final class CommerceWorkload extends StandaloneWorkload {
     @Override
     public SimReport run(Scenario scenario) {
         RandomStream random = RandomStream.named(scenario.seed(), NAME);
-        SingleExecutorGroup group = new SingleExecutorGroup(PARTIES, Commerce.mounts());
         SimReport.Marks marks = new SimReport.Marks();
+        if (scenario.seed() % 2 != 0) {
+            SingleExecutorGroup attacked = new SingleExecutorGroup(PARTIES, DelayAttack.mounts());
+            int seconds = scenario.load().operationsPerClient() / STEPS_PER_SECOND;
+            return attacked.report(scenario, marks, () -> new DelayAttack(attacked, random).run(seconds));
+        }
+        SingleExecutorGroup group = new SingleExecutorGroup(PARTIES, Commerce.mounts());
         return group.report(scenario, marks, () -> {
-            JudgedGroup testedGroup = new JudgedGroup(group, new CommerceOracle(new ModelJournal(), marks));
+            JudgedGroup testedGroup = new JudgedGroup(group, new CommerceOracle(new ModelJournal(), marks, 0));
             testedGroup.advance(ModelSales.DAY_MICROS);
             Commerce commerce = new Commerce(testedGroup, testedGroup.oracle(), HOSTILE, PARTIES.subList(0, 3), random);
             for (int step = 0; step < scenario.load().operationsPerClient(); step++) {
@@ -40,6 +51,7 @@ public final class CommerceWorkload extends StandaloneWorkload {
                     case 5, 6 -> group.restore();
                     case 7, 8 -> group.changeParty(random.pick(PARTIES.subList(1, 3)), Optional.of(group.newKey()));
                     case 9 -> expelHostileParty(group);
+                    case 10, 11, 12, 13, 14, 15 -> testedGroup.pause(ModelSales.HOUR_MICROS << random.below(12));
                     default -> {}
                 }
             }
@@ -81,6 +93,11 @@ public final class CommerceWorkload extends StandaloneWorkload {
         @Override
         public void advance(long micros) {
             group.advance(micros);
+            endBatch();
+        }
+
+        void pause(long micros) {
+            group.pause(micros);
             endBatch();
         }
 

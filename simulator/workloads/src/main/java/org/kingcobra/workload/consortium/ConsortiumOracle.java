@@ -87,10 +87,10 @@ final class ConsortiumOracle {
     record Outcome(BatchOutcome execution, List<HistoryReplay.Call> calls, SortedMap<String, Digest> roots, int mark) {}
 
     /** The facts after one operation. */
-    private record Facts(long nowMicros, ConfigurationChain chain, List<DueRun> dueRuns) {}
+    private record Facts(long nowMicros, long outageMicros, ConfigurationChain chain, List<DueRun> dueRuns) {}
 
     /** One piece of due work that the executor has run. */
-    private record DueRun(String service, long dueMicros) {}
+    private record DueRun(String owner, long dueMicros) {}
 
     final PartyModel parties;
     final FactoringModel model;
@@ -111,7 +111,7 @@ final class ConsortiumOracle {
     ConsortiumOracle(GroupConfig group, boolean hasCommerce, SimReport.Marks marks) {
         this.hasCommerce = hasCommerce;
         this.marks = marks;
-        this.commerce = new CommerceOracle(journal, marks);
+        this.commerce = new CommerceOracle(journal, marks, ModelDelays.AGE_MICROS_MAX);
         this.parties = new PartyModel(journal, group);
         this.model = new FactoringModel(journal, parties);
         this.reference = HistoryReplay.executorOf(group, release(Factoring.NEWEST));
@@ -393,13 +393,19 @@ final class ConsortiumOracle {
         }
 
         @Override
-        public void ranDueWork(String service, long dueMicros) {
-            dueRuns.add(new DueRun(service, dueMicros));
+        public void ranDueWork(String owner, String service, long dueMicros) {
+            dueRuns.add(new DueRun(owner, dueMicros));
         }
 
         @Override
         public void executed(OperationId id, RequestedOperation operation, Reply reply) {
-            facts.put(id, new Facts(reference.agreedTimeMicros(), reference.configurations(), List.copyOf(dueRuns)));
+            facts.put(
+                    id,
+                    new Facts(
+                            reference.agreedTimeMicros(),
+                            reference.outageMicros(),
+                            reference.configurations(),
+                            List.copyOf(dueRuns)));
             dueRuns.clear();
         }
 
@@ -488,7 +494,8 @@ final class ConsortiumOracle {
                     model.onClockReading(
                             version,
                             CoreCommands.runningClockMicros(
-                                    envelope.operations().get(0).payload()));
+                                    envelope.operations().get(0).payload()),
+                            after.outageMicros());
                     judgeDueWork(after.dueRuns(), callOf(envelope.operationId(0), /* hasQuota= */ false));
                 }
                 record(envelope, 0, reply);
@@ -497,32 +504,36 @@ final class ConsortiumOracle {
 
         /** The budget is shared with services that have no exact model. So the model checks the order, and takes the amount as given. */
         private void judgeDueWork(List<DueRun> runs, ModelCall reading) {
-            long doneMicros = 0;
+            Map<String, Long> doneMicros = new TreeMap<>();
             int costlyRuns = 0;
             for (DueRun run : runs) {
-                boolean isModelled = run.service().equals(Factoring.NAME);
+                boolean isModelled = run.owner().equals(Factoring.NAME);
                 long modelMicros = model.nextDueMicros();
                 InvariantViolationException.unless(
-                        run.dueMicros() >= doneMicros
+                        run.dueMicros() >= doneMicros.getOrDefault(run.owner(), 0L)
                                 && run.dueMicros() <= nowMicros
-                                && (isModelled ? run.dueMicros() == modelMicros : run.dueMicros() <= modelMicros),
+                                && (!isModelled || run.dueMicros() == modelMicros),
                         DEADLINES_ARE_MET,
                         "%s runs out of order: after work of %s, while the model's next work is due at %s",
                         run,
                         doneMicros,
                         modelMicros);
                 InvariantViolationException.unless(
-                        costlyRuns < 2, DEADLINES_ARE_MET, "%s exceeds the budget of a clock reading", run);
-                doneMicros = run.dueMicros();
+                        !isModelled || costlyRuns < 2,
+                        DEADLINES_ARE_MET,
+                        "%s exceeds the budget of a clock reading",
+                        run);
+                doneMicros.put(run.owner(), run.dueMicros());
                 costlyRuns += isModelled && model.runDueWork(reading) ? 1 : 0;
             }
             InvariantViolationException.unless(
                     model.nextDueMicros() > nowMicros
                             || costlyRuns == 2
-                            || runs.stream().anyMatch(run -> !run.service().equals(Factoring.NAME)),
+                            || (doneMicros.containsKey(Factoring.NAME) && doneMicros.size() > 1),
                     DEADLINES_ARE_MET,
-                    "work of %s waits, although the clock reading has budget left",
+                    "work of %s waits, although its share of the clock reading is not spent",
                     model.nextDueMicros());
+            model.endClockReading(nowMicros);
         }
 
         private void record(Envelope envelope, int index, Reply reply) {

@@ -291,8 +291,8 @@ final class FactoringModel {
     }
 
     /** On a clock reading that advances agreed time: start the new delays, and continue the backfills. */
-    void onClockReading(int version, OptionalLong runningClockMicros) {
-        delays.onReading(runningClockMicros);
+    void onClockReading(int version, OptionalLong runningClockMicros, long outageMicros) {
+        delays.onReading(runningClockMicros, outageMicros);
         for (ModelIndexedMap book : books.values()) {
             if (!book.backfill(version)) {
                 return;
@@ -303,7 +303,7 @@ final class FactoringModel {
     /** Runs the work of {@link #nextDueMicros}, and returns whether it has taken half of the reading's budget. */
     boolean runDueWork(ModelCall reading) {
         ModelCall due = reading.at(nextDueMicros());
-        delays.forgetOld(due.nowMicros());
+
         if (desks.nextDueMicros() < timers.nextDueMicros()) {
             desks.expireNext(due, reading.nowMicros());
             return false;
@@ -312,6 +312,10 @@ final class FactoringModel {
             putBlank(Book.DRAFTS, reminder.number(), call);
             changed(new InvoiceChanged(reminder.number(), "due"), call);
         });
+    }
+
+    void endClockReading(long nowMicros) {
+        delays.forgetOld(Math.min(nowMicros, nextDueMicros() - 1));
     }
 
     long nextDueMicros() {

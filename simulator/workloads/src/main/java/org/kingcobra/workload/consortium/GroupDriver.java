@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
@@ -259,8 +260,13 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
         return NamedRequest.answer(request, reply).orThrow();
     }
 
-    /** Orders a clock reading of each replica that votes and is not silent. A hostile one reports any time. */
+    /** Orders a clock reading of each replica that votes and is not silent. A step above ten seconds is an outage. */
     void advanceClocks(long micros) {
+        advanceClocks(micros, TimeUnit.MICROSECONDS.convert(GroupOptions.DEFAULT.clockPeriod()));
+    }
+
+    /** The same for clocks of any period; with 0 the step is running time. A hostile replica reports any time, and may claim 0. */
+    void advanceClocks(long micros, long periodMicros) {
         long now = micros
                 + Math.max(
                         oracle.reference().agreedTimeMicros(),
@@ -273,7 +279,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
                                 CoreCommands.TAG,
                                 CoreCommands.clockReading(
                                         forger.runs(machine) ? random.below(3) * now : now,
-                                        /* isRunning= */ !forger.runs(machine) || random.below(2) == 0)))))
+                                        !forger.runs(machine) || random.below(2) == 0 ? periodMicros : 0)))))
                 .toList());
     }
 

@@ -35,7 +35,7 @@ final class ModelLeasedMap {
 
     ClientId occupy(int number, Desk sent, ModelCall call) {
         Desk desk = new Desk(sent.labels(), new TreeMap<>(sent.supplies()));
-        long now = call.nowMicros();
+        long now = call.nowMicros() - delays.outageMicros();
         if (!leases.containsKey(number)) {
             makeRoom(call);
         }
@@ -53,7 +53,7 @@ final class ModelLeasedMap {
         RefusedException.unless(owned < TERMS.placesPerOwner(), Reason.TOO_MANY_DESKS);
         if (leases.size() == TERMS.places()) {
             Lease newestUnused = leases.values().stream()
-                    .filter(each -> each.usedMicros() <= call.nowMicros() - TERMS.graceMicros())
+                    .filter(each -> each.usedMicros() <= call.nowMicros() - delays.outageMicros() - TERMS.graceMicros())
                     .min(Comparator.comparingLong(each -> -each.openedMicros()))
                     .orElseThrow(() -> new RefusedException(Reason.NO_FREE_DESK));
             end(newestUnused, /* hasExpired= */ false, call);
@@ -76,7 +76,10 @@ final class ModelLeasedMap {
     long nextDueMicros() {
         return leases.isEmpty()
                 ? Long.MAX_VALUE
-                : oldest().usedMicros() + TERMS.idleMicros() + delays.correctionMicros(oldest().usedMicros());
+                : oldest().usedMicros()
+                        + TERMS.idleMicros()
+                        + delays.outageMicros()
+                        + delays.correctionMicros(oldest().usedMicros());
     }
 
     private Lease oldest() {
@@ -89,7 +92,12 @@ final class ModelLeasedMap {
             journal.put(
                     leases,
                     oldest.number(),
-                    new Lease(oldest.number(), oldest.desk(), oldest.owner(), oldest.openedMicros(), agreedMicros));
+                    new Lease(
+                            oldest.number(),
+                            oldest.desk(),
+                            oldest.owner(),
+                            oldest.openedMicros(),
+                            agreedMicros - delays.outageMicros()));
         } else {
             end(oldest, /* hasExpired= */ true, due.as(Requester.of(oldest.owner(), Optional.empty())));
         }

@@ -20,6 +20,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.CourtStatus;
 import org.kingcobra.court.Verdict;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
 import org.kingcobra.market.MarketStatus;
@@ -30,19 +31,15 @@ import org.kingcobra.market.TypeTerms;
 
 /**
  * The expected offers, orders and warranties. It keeps no running sums, but adds up the unsettled sales for each decision. All
- * sellers of a type have different prices, so their quality of service never decides a route.
+ * sellers of a type have different prices, so their quality of service never decides a route. All times are running times.
  */
 final class ModelSales {
     static final long HOUR_MICROS = 3_600_000_000L;
     static final long DAY_MICROS = 24 * HOUR_MICROS;
     static final long WINDOW_MICROS = 2 * HOUR_MICROS;
-    private static final long WINDOW_GRACE_MICROS = 60_000_000;
 
     /** The only type without a dispute window. */
     static final TypeId FINAL_SALE = new TypeId(3);
-
-    /** The court's fee, and its longest case, when an order was assigned. */
-    record CaseTerms(long fee, long caseMicrosMax) {}
 
     enum SaleStage {
         ORDERED,
@@ -55,8 +52,7 @@ final class ModelSales {
     record Quotation(Shelf shelf, long price, long warranty, long lossLeft) {}
 
     /** @param tried the parties that have had the order, including the present one */
-    record Assignment(
-            RequestId id, Buy order, Quotation quote, List<String> tried, long deadlineMicros, CaseTerms terms) {}
+    record Assignment(RequestId id, Buy order, Quotation quote, List<String> tried, long deadlineMicros, long fee) {}
 
     /** @param ofBond the part of the warranty that the bond covers */
     record Sale(Assignment assignment, SaleStage stage, long ofBond, long dueMicros) {
@@ -80,16 +76,7 @@ final class ModelSales {
             return stage == SaleStage.DISPUTED
                             || !isDisputable(assignment.order().type())
                     ? 0
-                    : assignment.terms().fee();
-        }
-
-        /** The ledger then returns all coins, whatever the stage. */
-        long escrowEndMicros() {
-            return assignment.deadlineMicros()
-                    + (isDisputable(assignment.order().type())
-                            ? WINDOW_MICROS + assignment.terms().caseMicrosMax()
-                            : 0)
-                    + DAY_MICROS;
+                    : assignment.fee();
         }
     }
 
@@ -100,26 +87,23 @@ final class ModelSales {
     final ModelJournal.Cell<Long> nowMicros;
     final ModelJournal.Cell<Long> burnt;
     final ModelJournal.Cell<Long> feePerSeat;
-    final ModelJournal.Cell<Long> responseSeconds;
 
-    /** The due time of the timer that the model follows; agreed time between timers. */
-    private final ModelJournal.Cell<Long> seenMicros;
+    /** A real clock lengthens a delay by up to this much. */
+    final long lagMicros;
 
-    /** The escrows up to this time are refunded. It is behind agreed time in a backlog. */
-    private final ModelJournal.Cell<Long> refundedMicros;
+    /** The prices that the authority has refunded. */
+    private final Map<RequestId, Long> refunds = new TreeMap<>();
 
     private final ModelJournal journal;
     private final ModelBalances balances;
     private final Map<Letdown, Long> setbackEndsMicros = new LinkedHashMap<>();
 
-    ModelSales(ModelJournal journal, ModelBalances balances) {
+    ModelSales(ModelJournal journal, ModelBalances balances, long lagMicros) {
+        this.lagMicros = lagMicros;
         this.journal = journal;
         feePerSeat = journal.cell(1L);
-        responseSeconds = journal.cell(3_600L);
         this.balances = balances;
         nowMicros = journal.cell(0L);
-        seenMicros = journal.cell(0L);
-        refundedMicros = journal.cell(0L);
         burnt = journal.cell(0L);
     }
 
@@ -144,15 +128,24 @@ final class ModelSales {
         return sum(sale -> sale.seller().equals(seller), Sale::ofBond);
     }
 
-    private boolean isEscrowed(Sale sale) {
-        return refundedMicros.get() < sale.escrowEndMicros();
+    private long heldPrice(Sale sale) {
+        return sale.quote().price() - refunds.getOrDefault(sale.id(), 0L);
     }
 
     long escrowed(ClientId key) {
-        return sum(
-                        sale -> isEscrowed(sale) && sale.id().buyer().equals(key),
-                        sale -> sale.quote().price() + sale.fee())
-                + sum(sale -> isEscrowed(sale) && sale.seller().equals(key), sale -> sale.warranty() - sale.ofBond());
+        return sum(sale -> sale.id().buyer().equals(key), sale -> heldPrice(sale) + sale.fee())
+                + sum(sale -> sale.seller().equals(key), sale -> sale.warranty() - sale.ofBond());
+    }
+
+    void refundPrice(Sale sale) {
+        unless(heldPrice(sale) > 0, LedgerStatus.ESCROW_UNKNOWN);
+        balances.free.add(sale.id().buyer(), heldPrice(sale));
+        journal.put(refunds, sale.id(), heldPrice(sale));
+    }
+
+    /** Whether the timer that ends this stage waits in a backlog. */
+    boolean isOverdue(Sale sale, SaleStage stage) {
+        return sale.stage() == stage && sale.dueMicros() <= nowMicros.get() - lagMicros;
     }
 
     private long spareBond(ClientId seller) {
@@ -255,7 +248,7 @@ final class ModelSales {
         return fitting.stream()
                 .filter(quote -> isCovered(quote, buyer))
                 .min(Comparator.comparing((Quotation quote) ->
-                                setbackEndsMicros.getOrDefault(letdown(quote, buyer), 0L) > seenMicros.get())
+                                setbackEndsMicros.getOrDefault(letdown(quote, buyer), 0L) > nowMicros.get())
                         .thenComparingLong(Quotation::price))
                 .orElseThrow(() -> new RefusedException(MarketStatus.WARRANTY_NOT_COVERED));
     }
@@ -266,7 +259,7 @@ final class ModelSales {
     }
 
     private void setBack(Sale sale) {
-        journal.put(setbackEndsMicros, letdown(sale.quote(), sale.id().buyer()), seenMicros.get() + HOUR_MICROS);
+        journal.put(setbackEndsMicros, letdown(sale.quote(), sale.id().buyer()), nowMicros.get() + HOUR_MICROS);
     }
 
     private void assign(RequestId id, Buy order, Quotation quote, List<String> tried) {
@@ -274,10 +267,9 @@ final class ModelSales {
         List<String> parties = Stream.concat(
                         tried.stream(), Stream.of(balances.partyOf(quote.shelf().seller())))
                 .toList();
-        // A panel has five seats. A case has eight steps, and a week for outages.
-        CaseTerms terms = new CaseTerms(5 * feePerSeat.get(), 8 * responseSeconds.get() * 1_000_000 + 7 * DAY_MICROS);
+        long fee = 5 * feePerSeat.get(); // A panel has five seats.
         Sale sale = new Sale(
-                new Assignment(id, order, quote, parties, deadlineMicros, terms), SaleStage.ORDERED, 0, deadlineMicros);
+                new Assignment(id, order, quote, parties, deadlineMicros, fee), SaleStage.ORDERED, 0, deadlineMicros);
         balances.take(id.buyer(), quote.price() + sale.fee());
         journal.put(sales, id, sale);
     }
@@ -287,7 +279,7 @@ final class ModelSales {
         Sale sale = sale(id);
         unless(sale.seller().equals(sender), MarketStatus.NOT_THE_PROVIDER);
         unless(sale.stage() == SaleStage.ORDERED, MarketStatus.ALREADY_REPLIED);
-        unless(nowMicros.get() < sale.dueMicros(), MarketStatus.DEADLINE_PASSED);
+        unless(!isOverdue(sale, SaleStage.ORDERED), MarketStatus.DEADLINE_PASSED);
         return sale;
     }
 
@@ -295,12 +287,12 @@ final class ModelSales {
     Sale disputable(ClientId sender, RequestId id) {
         unless(id.buyer().equals(sender), CourtStatus.NOT_YOUR_TURN);
         unless(sale(id).stage() == SaleStage.DELIVERED, CourtStatus.NOT_DISPUTABLE);
-        // In a backlog, the window's timer may not have run yet.
-        unless(nowMicros.get() < sale(id).dueMicros() + WINDOW_GRACE_MICROS, CourtStatus.NOT_DISPUTABLE);
+        unless(!isOverdue(sale(id), SaleStage.DELIVERED), CourtStatus.NOT_DISPUTABLE);
         return sale(id);
     }
 
     void deliver(Sale sale) {
+        unless(!refunds.containsKey(sale.id()), LedgerStatus.ESCROW_UNKNOWN);
         if (!isDisputable(sale.assignment().order().type())) {
             pay(sale);
             return;
@@ -332,45 +324,54 @@ final class ModelSales {
         journal.put(sales, sale.id(), new Sale(sale.assignment(), SaleStage.DISPUTED, sale.ofBond(), Long.MAX_VALUE));
     }
 
-    private void unlock(Sale sale) {
-        if (isEscrowed(sale)) {
-            balances.free.add(sale.id().buyer(), sale.quote().price() + sale.fee());
-            balances.free.add(sale.seller(), sale.warranty() - sale.ofBond());
-        }
-    }
-
-    private void end(Sale sale) {
-        unlock(sale);
+    void end(Sale sale) {
+        balances.free.add(sale.id().buyer(), heldPrice(sale) + sale.fee());
+        balances.free.add(sale.seller(), sale.warranty() - sale.ofBond());
         journal.remove(sales, sale.id());
+        journal.remove(refunds, sale.id());
     }
 
     TradeSettled pay(Sale sale) {
-        end(sale);
-        long price = sale.quote().price();
-        long paid = isEscrowed(sale) ? price : 0;
-        balances.take(sale.id().buyer(), paid);
-        balances.free.add(sale.seller(), paid);
-        return new TradeSettled(sale.id(), price, /* isPaidToSeller= */ paid == price, 0);
+        return pay(sale, 0);
     }
 
-    /** The loser pays the arbiter. The buyer adds what a lost warranty lacks for that, and the rest of a warranty is burnt. */
-    TradeSettled decide(Sale sale, Verdict.Outcome outcome) {
-        TradeSettled settled = switch (outcome) {
-            case CONCEDED, UNJUDGED, UPHELD -> forfeit(sale);
-            case REJECTED, ABANDONED, UNDECIDED -> pay(sale);
+    private TradeSettled pay(Sale sale, int buyerPercent) {
+        long price = sale.quote().price();
+        long held = heldPrice(sale);
+        long paid = held - held * buyerPercent / 100;
+        end(sale);
+        balances.take(sale.id().buyer(), paid);
+        balances.free.add(sale.seller(), paid);
+        boolean isPaid = held == price && buyerPercent < 100;
+        return new TradeSettled(sale.id(), price, isPaid, buyerPercent > 50 ? forfeit(sale) : 0, price - paid);
+    }
+
+    /**
+     * A case costs its fee if the buyer loses it or a panel has sat. The buyer adds what a lost warranty lacks for that.
+     * The arbiter earns the fee if its vote has decided, and all the rest is burnt.
+     */
+    TradeSettled decide(Sale sale, Verdict.Decision decision) {
+        Verdict.Outcome outcome = decision.outcome();
+        int percent = switch (outcome) {
+            case CONCEDED, UNJUDGED, UPHELD, AWARDED -> 100;
+            case REJECTED, ABANDONED, DISMISSED -> 0;
+            case SPLIT -> decision.claimantPercent();
         };
-        long fee = sale.assignment().terms().fee();
+        TradeSettled settled = pay(sale, percent);
+        long fee = sale.assignment().fee();
+        boolean isFree = percent > 0
+                && decision.panels().stream().allMatch(panel -> panel.ballots().isEmpty());
+        long ofBuyer = isFree ? 0 : Math.max(0, fee - settled.warrantyLost());
         long earned = outcome == Verdict.Outcome.UPHELD || outcome == Verdict.Outcome.REJECTED ? fee : 0;
         balances.owed.add(Commerce.ARBITER.id(), earned);
-        balances.owed.add(sale.id().buyer(), fee - Math.max(0, earned - settled.warrantyLost()));
-        burnt.set(burnt.get() + Math.max(0, settled.warrantyLost() - earned));
+        balances.owed.add(sale.id().buyer(), fee - ofBuyer);
+        burnt.set(burnt.get() + ofBuyer + settled.warrantyLost() - earned);
         return settled;
     }
 
-    private TradeSettled forfeit(Sale sale) {
-        end(sale);
+    private long forfeit(Sale sale) {
         setBack(sale);
-        long lost = isEscrowed(sale) ? sale.warranty() : sale.ofBond();
+        long lost = sale.warranty();
         balances.bonds.add(sale.seller(), -sale.ofBond());
         balances.take(sale.seller(), lost - sale.ofBond());
         Quotation offer = offers.get(sale.quote().shelf());
@@ -381,21 +382,6 @@ final class ModelSales {
                     new Quotation(
                             offer.shelf(), offer.price(), offer.warranty(), Math.max(0, offer.lossLeft() - lost)));
         }
-        return new TradeSettled(sale.id(), sale.quote().price(), /* isPaidToSeller= */ false, lost);
-    }
-
-    /** Follows a timer. The ledger has refunded the escrows that were due before it. */
-    void runAt(long dueMicros) {
-        sales.values().stream()
-                .filter(sale -> sale.escrowEndMicros() <= dueMicros)
-                .forEach(this::unlock);
-        refundedMicros.set(Math.max(refundedMicros.get(), dueMicros));
-        seenMicros.set(dueMicros);
-    }
-
-    /** Ends a batch, after which all due work up to a time has run. */
-    void endDueWork(long doneMicros) {
-        runAt(doneMicros);
-        seenMicros.set(nowMicros.get());
+        return lost;
     }
 }

@@ -25,20 +25,40 @@ final class ModelTimers {
     private static final long DAY_MICROS = TimeUnit.DAYS.toMicros(1);
     private static final long OFFSET_MICROS = TimeUnit.MINUTES.toMicros(330);
 
-    /** @param delayFromMicros the time of its command while its delay is not corrected; otherwise 0 */
+    private enum Lane {
+        CALENDAR,
+        RUNNING,
+        FAILING
+    }
+
+    /** @param micros the due time, on the clock of its lane */
+    private record Slot(String queue, Lane lane, long micros, long number) {}
+
+    /**
+     * @param scheduledMicros empty for a timer that fires once and has not been repeated
+     * @param delayFromMicros the running time of its command, while its delay is not corrected
+     */
     private record Waiting(
-            TimerId id,
-            long dueMicros,
-            long scheduledMicros,
+            Slot slot,
+            Optional<Long> scheduledMicros,
             ClientId client,
             Remind remind,
             int failures,
-            long delayFromMicros,
-            int overdueRuns,
-            boolean hasMoved) {
-        Waiting moved(long due, long scheduled, int repeats, long agreedMicros) {
+            Optional<Long> delayFromMicros,
+            int overdueRuns) {
+        Waiting moved(Lane lane, long due, Optional<Long> scheduled, int repeats, long agreedMicros) {
             return new Waiting(
-                    id, due, scheduled, client, remind, repeats, 0, due > agreedMicros ? 0 : overdueRuns + 1, true);
+                    new Slot("", lane, due, slot.number),
+                    scheduled,
+                    client,
+                    remind,
+                    repeats,
+                    Optional.empty(),
+                    due > agreedMicros ? 0 : overdueRuns + 1);
+        }
+
+        TimerId id() {
+            return new TimerId(slot.number);
         }
 
         long periodMicros() {
@@ -60,7 +80,7 @@ final class ModelTimers {
             String name,
             ByteString body,
             int failures,
-            long delayFromMicros,
+            Optional<Long> delayFromMicros,
             int overdueRuns,
             Optional<ChargedRun> run) {}
 
@@ -103,11 +123,15 @@ final class ModelTimers {
         long delay = remind.delayMicros();
         long due = now + (delay <= 0 && remind.timing() == Timing.DAILY ? delay + DAY_MICROS : Math.max(0, delay));
         boolean isDelay = delay > 0 && (remind.timing() == Timing.AFTER || remind.timing() == Timing.PERIODIC);
-        if (isDelay) {
-            delays.begin(now);
-        }
-        TimerId id = new TimerId(due, lastNumber.get());
-        Waiting timer = new Waiting(id, due, due, call.client(), remind, 0, isDelay ? now : 0, overdueRuns, false);
+        Optional<Long> delayFrom = Optional.of(now - delays.outageMicros()).filter(unused -> isDelay);
+        delayFrom.ifPresent(delays::begin);
+        TimerId id = new TimerId(lastNumber.get());
+        Slot slot = isDelay && remind.timing() == Timing.AFTER
+                ? new Slot("", Lane.RUNNING, due - delays.outageMicros(), id.number())
+                : new Slot("", Lane.CALENDAR, due, id.number());
+        boolean recurs = remind.timing() == Timing.DAILY || (isDelay && remind.timing() == Timing.PERIODIC);
+        Waiting timer = new Waiting(
+                slot, Optional.of(due).filter(unused -> recurs), call.client(), remind, 0, delayFrom, overdueRuns);
         storage.write(id, chargeFor(timer), call);
         journal.put(byNumber, id.number(), timer);
         return id;
@@ -115,15 +139,15 @@ final class ModelTimers {
 
     private static int chargeFor(Waiting timer) {
         RecordCodec<Reminder> codec = RecordCodec.of(Reminder.class);
-        long localMicros = timer.scheduledMicros() + OFFSET_MICROS;
+        long localMicros = timer.scheduledMicros.orElse(0L) + OFFSET_MICROS;
         Optional<ChargedDate> date = Optional.of(new ChargedDate(
                         "Asia/Kolkata", 0, 0, localMicros % DAY_MICROS * 1_000, localMicros / DAY_MICROS))
                 .filter(unused -> timer.isDaily());
-        Optional<ChargedRun> run = Optional.of(new ChargedRun(timer.scheduledMicros(), timer.periodMicros(), date))
-                .filter(unused -> timer.hasMoved() || timer.recurs());
+        Optional<ChargedRun> run =
+                timer.scheduledMicros.map(micros -> new ChargedRun(micros, timer.periodMicros(), date));
         ByteString body = codec.encode(timer.remind().reminder());
         return ModelStorage.chargeFor(
-                        timer.id(),
+                        timer.slot,
                         new Charged(
                                 timer.client(),
                                 codec.name(),
@@ -132,7 +156,7 @@ final class ModelTimers {
                                 timer.delayFromMicros(),
                                 timer.overdueRuns(),
                                 run))
-                + (run.isPresent() ? ModelStorage.chargeFor(timer.id().number(), timer.dueMicros()) : 0);
+                + ModelStorage.chargeFor(timer.slot.number, timer.slot);
     }
 
     void cancel(TimerId id) {
@@ -140,8 +164,12 @@ final class ModelTimers {
         journal.remove(byNumber, id.number());
     }
 
+    private long dueMicros(Waiting timer) {
+        return timer.slot.micros + (timer.slot.lane == Lane.RUNNING ? delays.outageMicros() : 0);
+    }
+
     long nextDueMicros() {
-        return byNumber.values().stream().mapToLong(Waiting::dueMicros).min().orElse(Long.MAX_VALUE);
+        return byNumber.values().stream().mapToLong(this::dueMicros).min().orElse(Long.MAX_VALUE);
     }
 
     /**
@@ -150,13 +178,15 @@ final class ModelTimers {
      * @param callOf the circumstances of a run for its client
      */
     boolean runNext(long agreedMicros, Function<ClientId, ModelCall> callOf, BiConsumer<Reminder, ModelCall> handler) {
-        Waiting timer = Collections.min(byNumber.values(), Comparator.comparingLong(Waiting::dueMicros));
-        long now = timer.dueMicros();
-        long end = now + (timer.delayFromMicros() > 0 ? delays.correctionMicros(timer.delayFromMicros()) : 0);
-        if (end > now) {
-            keep(timer.moved(end, end, 0, /* agreedMicros= */ now));
+        Waiting timer = Collections.min(byNumber.values(), Comparator.comparingLong(this::dueMicros));
+        long end = timer.slot.micros
+                + timer.delayFromMicros.map(delays::correctionMicros).orElse(0L);
+        if (end > timer.slot.micros) {
+            keep(timer.moved(timer.slot.lane, end, timer.scheduledMicros.map(first -> end), 0, /* agreedMicros= */ 0));
             return false;
         }
+        long now = dueMicros(timer);
+        long scheduled = timer.scheduledMicros.orElse(now);
         Reminder reminder = timer.remind().reminder();
         ModelCall call = callOf.apply(timer.client());
         cancel(timer.id());
@@ -172,17 +202,17 @@ final class ModelTimers {
                 || reply.is(CoreStatus.INDEX_NOT_READY)
                 || reply.is(FactoringApi.Reason.NOT_YET)) {
             keep(timer.moved(
+                    reply.is(CoreStatus.SERVICE_FAILED) || timer.failures() >= 10 ? Lane.FAILING : Lane.CALENDAR,
                     now + retryMicros(timer.failures()),
-                    timer.scheduledMicros(),
-                    Math.min(timer.failures(), DOUBLINGS_MAX) + 1,
+                    Optional.of(scheduled),
+                    timer.failures() + 1,
                     agreedMicros));
-        } else if (timer.recurs() && !(reply.isDone() && timer.scheduledMicros() > reminder.untilMicros())) {
-            long next = timer.scheduledMicros()
+        } else if (timer.recurs() && !(reply.isDone() && scheduled > reminder.untilMicros())) {
+            long next = scheduled
                     + (timer.isDaily()
                             ? DAY_MICROS
-                            : ((agreedMicros - timer.scheduledMicros()) / timer.periodMicros() + 1)
-                                    * timer.periodMicros());
-            keep(timer.moved(Math.max(now, next), next, 0, agreedMicros));
+                            : ((agreedMicros - scheduled) / timer.periodMicros() + 1) * timer.periodMicros());
+            keep(timer.moved(Lane.CALENDAR, Math.max(now, next), Optional.of(next), 0, agreedMicros));
         }
         return reminder.isCostly();
     }

@@ -147,7 +147,8 @@ final class PartyTraffic {
             group.advanceClocks(
                     random.below(10) == 0
                             ? TimeUnit.DAYS.toMicros(random.pick(List.of(4, 7)))
-                            : TimeUnit.SECONDS.toMicros(1L + random.below(8)));
+                            : TimeUnit.SECONDS.toMicros(1L + random.below(8)),
+                    /* periodMicros= */ random.below(4) == 0 ? 0 : 200_000);
             group.order(List.of(held));
         }
     }

@@ -31,6 +31,6 @@ record ReplicatedGroupUnderTest(Supplier<GroupDriver> group, PartyTraffic busine
 
     @Override
     public void advance(long micros) {
-        group.get().advanceClocks(micros);
+        group.get().advanceClocks(micros, /* periodMicros= */ 0);
     }
 }

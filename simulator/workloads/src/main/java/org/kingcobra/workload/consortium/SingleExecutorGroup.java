@@ -3,12 +3,14 @@ package org.kingcobra.workload.consortium;
 import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
 
 import com.google.common.collect.Maps;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
@@ -59,6 +61,11 @@ final class SingleExecutorGroup implements GroupUnderTest {
 
     @Override
     public void advance(long micros) {
+        harness.runTo(harness.agreedTimeMicros() + micros).orThrow();
+    }
+
+    /** Lets time pass in an outage. */
+    void pause(long micros) {
         harness.advanceTo(harness.agreedTimeMicros() + micros).orThrow();
     }
 
@@ -70,6 +77,16 @@ final class SingleExecutorGroup implements GroupUnderTest {
         List<TopicEvent> fresh = all.subList(eventsTaken, all.size());
         eventsTaken = all.size();
         return fresh;
+    }
+
+    /** Moves the clock in one step. The executor decides by its length whether that was an outage. */
+    void advanceByClock(Duration step) {
+        harness.advanceTo(harness.agreedTime().plus(step)).orThrow();
+    }
+
+    /** A client for the shipped programs. It does not survive {@link #restore}. */
+    Client client(Identity key) {
+        return harness.client(key);
     }
 
     /** Continues with an executor that has only a snapshot. */

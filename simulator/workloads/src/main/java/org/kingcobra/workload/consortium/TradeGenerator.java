@@ -1,7 +1,5 @@
 package org.kingcobra.workload.consortium;
 
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -11,20 +9,25 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.court.CourtCase;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
+import org.kingcobra.court.CourtCommands.AcceptSplit;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
+import org.kingcobra.court.CourtCommands.DecideCase;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.ListCases;
+import org.kingcobra.court.CourtCommands.OfferSplit;
 import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.Panel;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.Buy;
 import org.kingcobra.market.MarketCommands.DeclineRequest;
 import org.kingcobra.market.MarketCommands.Deliver;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
 import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.MarketService;
 import org.kingcobra.market.OrderTerms;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.TypeId;
@@ -53,6 +56,7 @@ record TradeGenerator(CommerceClients merchants, List<Identity> traders, RandomS
             case 15, 16, 17 ->
                 anyOf(merchants.testedGroup().read(new ListCases(Optional.empty(), 0)))
                         .ifPresent(this::onCase);
+            case 18 -> anySale().flatMap(this::maybe).ifPresent(this::refundPrice);
             default -> anySale().ifPresentOrElse(this::onSale, () -> buy(trader));
         }
     }
@@ -112,7 +116,18 @@ record TradeGenerator(CommerceClients merchants, List<Identity> traders, RandomS
         merchants.send(buyer, new Buy(type, 10L + random.below(30), "order", seller, Optional.empty(), maybe(terms)));
     }
 
+    private void refundPrice(ModelSales.Sale sale) {
+        MarketService service = merchants.testedGroup().state().service(MarketService.class);
+        service.escrow(sale.id())
+                .ifPresent(id -> merchants.govern(
+                        new RefundEscrows(id.issuer(), id.number(), id.number()),
+                        new CommerceOracle.PriceRefund(sale.id())));
+    }
+
     private void onSale(ModelSales.Sale sale) {
+        if (sale.dueMicros() <= market().nowMicros.get() && !market().isOverdue(sale, sale.stage())) {
+            return; // The model does not know by how much a real clock has lengthened the delay.
+        }
         RequestId id = sale.id();
         boolean isRemembered = market().nowMicros.get() < sale.assignment().deadlineMicros() + ModelSales.DAY_MICROS;
         boolean isSellersTurn =
@@ -145,16 +160,25 @@ record TradeGenerator(CommerceClients merchants, List<Identity> traders, RandomS
     }
 
     private void onCase(CourtCase open) {
-        if (!Instant.EPOCH.plus(market().nowMicros.get(), ChronoUnit.MICROS).isBefore(open.endsBy())) {
-            return; // Its last timer waits in a backlog, and the court takes no further step.
-        }
-        if (open.phase() == CourtCase.Phase.ANSWER) {
+        Identity buyer = traderOf(open.matter().claimant());
+        Identity seller = traderOf(open.matter().accused());
+        int choice = random.below(12);
+        if (choice == 0) {
+            merchants.send(random.pick(List.of(buyer, seller)), new Concede(open.number()));
+        } else if (choice == 1) {
+            merchants.govern(new DecideCase(open.number(), random.pick(List.of(0, 33, 100)), "no arbiter"));
+        } else if (choice == 2) {
+            int percent = 50 + random.below(2);
+            merchants.send(buyer, new OfferSplit(open.number(), percent, 0));
+            merchants.send(seller, new AcceptSplit(open.number(), percent, 0));
+        } else if (open.phase() == CourtCase.Phase.ANSWER) {
             merchants.send(
-                    traderOf(open.matter().accused()),
+                    seller,
                     random.below(3) == 0
                             ? new Concede(open.number())
                             : new Contest(open.number(), Digest.ZERO, /* appealIfAbsent= */ false));
-        } else if (open.phase() == CourtCase.Phase.SEAL) {
+        } else if (open.awaited().contains(Commerce.ARBITER.id())
+                && open.panel().ballots().get(0).seal().isEmpty()) {
             Panel.Vote vote = random.pick(Panel.Vote.class);
             merchants.send(
                     Commerce.ARBITER,
@@ -163,12 +187,12 @@ record TradeGenerator(CommerceClients merchants, List<Identity> traders, RandomS
         }
     }
 
-    /** Time often stops at a deadline or just before it. A long outage ends a case before its escrows. */
+    /** Time often stops at a deadline or just before it. */
     private void advance() {
         long nowMicros = market().nowMicros.get();
         long untilMicros = anySale()
                 .filter(sale -> random.below(3) == 0)
-                .map(sale -> Math.min(sale.dueMicros(), sale.escrowEndMicros()) - random.below(2))
+                .map(sale -> Math.min(sale.dueMicros(), nowMicros + 10 * ModelSales.DAY_MICROS) - random.below(2))
                 .orElse(nowMicros + TimeUnit.MINUTES.toMicros(random.below(20)));
         merchants.testedGroup().advance(Math.max(1, untilMicros - nowMicros));
     }

@@ -2,6 +2,9 @@ package org.kingcobra.workload.ledger;
 
 import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
@@ -10,9 +13,11 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.mac.JointTransaction.Committed;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
+import org.kingcobra.mac.LedgerQueries.EscrowState;
+import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.Money;
 
 /** A service above the ledger. It passes any request on, now or in a timer, and publishes what only services hear. */
@@ -20,18 +25,18 @@ final class Cashier {
     static final int TAG = 20;
     static final ClientId ACCOUNT = Money.account(TAG);
 
-    enum Objection {
-        UNLUCKY_REFUND
-    }
-
     record PassOn(ByteString request) implements Command<ByteString> {}
 
     record PassOnAt(Instant time, ByteString request) implements Command<Done> {}
 
     private record Due(ByteString request) {}
 
-    /** Follows the events of the request that a timer has passed on. */
-    record TimerRan(ClientId client, long dueMicros, ByteString request, Reply reply) {}
+    /**
+     * Follows the events of the request that a timer has passed on.
+     *
+     * @param escrows those before the request. They show how far the ledger's own queue of due work has come
+     */
+    record TimerRan(ClientId client, long dueMicros, List<EscrowState> escrows, ByteString request, Reply reply) {}
 
     record Overheard(ByteString event) {
         static Overheard of(Object event) {
@@ -55,12 +60,9 @@ final class Cashier {
                 (due, call) -> call.publish(new TimerRan(
                         call.client(),
                         call.nowMicros(),
+                        escrows(call::call),
                         due.request(),
                         call.context().call(due.request()))));
-        service.on(EscrowRefunded.class, (event, call) -> {
-            call.require(accepts(event), Objection.UNLUCKY_REFUND);
-            call.publish(Overheard.of(event));
-        });
         service.on(EscrowReleased.class, (event, call) -> call.publish(Overheard.of(event)));
         service.on(DoubleSpendAttempted.class, (event, call) -> call.publish(Overheard.of(event)));
         service.on(
@@ -69,8 +71,15 @@ final class Cashier {
                         call.publish(new Overheard(event.transaction().id().bytes())));
     }
 
-    /** No listener may keep money locked beyond its deadline, so this one tries. */
-    static boolean accepts(EscrowRefunded refund) {
-        return !refund.atDeadline() || refund.value() % 7 != 1;
+    /** All open escrows, ascending by id. */
+    static List<EscrowState> escrows(Function<EscrowsOf, List<EscrowState>> ledger) {
+        List<EscrowState> all = new ArrayList<>();
+        for (int tag : List.of(Ledger.TAG, TAG)) {
+            long after = 0;
+            while (all.addAll(ledger.apply(new EscrowsOf(tag, after)))) {
+                after = all.get(all.size() - 1).id().number();
+            }
+        }
+        return all;
     }
 }

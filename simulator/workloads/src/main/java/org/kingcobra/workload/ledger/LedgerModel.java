@@ -37,6 +37,7 @@ import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerEvents.Received;
@@ -89,6 +90,7 @@ final class LedgerModel {
         rule(OpenEscrow.class, escrows::openEscrow);
         rule(Money.Release.class, escrows::release);
         rule(Money.Refund.class, escrows::refund);
+        rule(RefundEscrows.class, escrows::refundAll);
         rule(Redeem.class, contracts::redeem);
         rule(Commit.class, contracts::commit);
         rule(OutcomeOf.class, contracts::outcome);
@@ -111,7 +113,7 @@ final class LedgerModel {
                 (order, step) -> escrows.hold(payments.granted(order.payer(), step), order.hold(), step));
         ruleForServices(Money.HoldCoins.class, (hold, step) -> {
             long value = coins.requireFree(step.client, hold.coins(), step);
-            return escrows.hold(step.client, new Money.Hold(hold.payee(), value, hold.timeout()), step);
+            return escrows.hold(step.client, new Money.Hold(hold.payee(), value), step);
         });
         ruleForServices(Money.ReleasePart.class, escrows::releasePart);
     }
@@ -185,7 +187,6 @@ final class LedgerModel {
             events.forEach(this::follow);
             if (hasAdvanced) {
                 note(() -> "a clock reading");
-                accounts.senders.addAll(escrows.expire(ledger::hasReached));
                 contracts.receipts.values().removeIf(receipt -> receipt.goods().expiryMicros() <= timeMicros);
             } else if (operation.service() == NamedRequest.TAG
                     && !reply.is(CoreStatus.DEADLINE_EXCEEDED)
@@ -205,7 +206,7 @@ final class LedgerModel {
                 accounts.announced.add(received.payment());
             } else if (event instanceof Cashier.TimerRan ran) {
                 accounts.senders.add(ran.client());
-                accounts.senders.addAll(escrows.expire((id, deadlineMicros) -> deadlineMicros <= ran.dueMicros()));
+                escrows.follow(ran.escrows(), timeMicros, 0);
                 judge(
                         ran.request(),
                         new LedgerStep(ran.client(), /* isOfService= */ true, ran.dueMicros(), ran.reply(), ledger));
@@ -230,7 +231,9 @@ final class LedgerModel {
             for (Cashier.Overheard heard : Iterables.filter(events, Cashier.Overheard.class)) {
                 check(notices.remove(heard), "no request explains %s", heard);
             }
-            check(notices.isEmpty() || ledger.hasBacklog(), "no service has heard %s", notices);
+            check(notices.isEmpty(), "no service has heard %s", notices);
+            escrows.follow(
+                    Cashier.escrows(ledger::read), timeMicros, ledger.state().nextDueMicros());
             expect("the supply", accounts.supply(), ledger.read(new TotalSupply()));
             coins.follow(ledger);
             escrows.lockedCoins

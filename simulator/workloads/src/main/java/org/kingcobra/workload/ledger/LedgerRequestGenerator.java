@@ -1,7 +1,6 @@
 package org.kingcobra.workload.ledger;
 
 import com.google.common.collect.Lists;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -31,6 +30,7 @@ import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
@@ -55,17 +55,24 @@ final class LedgerRequestGenerator {
     /** Coins that a key has held. A slip for one of them is often a double spend. */
     private final List<Map.Entry<ClientId, Coin>> named = new ArrayList<>();
 
+    /** The rest of a burst of holds, which are more than the mint's refund ends in one step. */
+    private int holdsLeft;
+
     LedgerRequestGenerator(Setting setting, LedgerSetup setup, LedgerModel model) {
         this.setting = setting;
         this.setup = setup;
         this.model = model;
         random = LedgerSetup.random(setting, "requests");
+        holdsLeft = oneIn(3) ? 24 : 0;
     }
 
     Request<?> next(int client, int number) {
         ClientId me = setting.clients().get(client);
         if (client == 0 && number < setting.clients().size()) {
             return mint(setting.clients().get(number));
+        } else if (holdsLeft > 0 && number > setting.clients().size()) {
+            holdsLeft--;
+            return ofService(new Money.Hold(anyClient(), random.below(2)));
         } else if (oneIn(client == 0 ? 4 : 100)) {
             return ofMint();
         }
@@ -145,7 +152,7 @@ final class LedgerRequestGenerator {
     }
 
     private Request<?> ofMint() {
-        return switch (random.below(8)) {
+        return switch (random.below(10)) {
             case 0 -> new Money.Grant(Cashier.TAG, !oneIn(4));
             case 1 -> new MintAmount(random.pick(List.of(0L, 777L, 5_000L, 1L << 40, Long.MAX_VALUE)), anyKey());
             case 2 ->
@@ -154,6 +161,11 @@ final class LedgerRequestGenerator {
                         random.pick(List.of(0, 1, 2, Ledger.COINS_MAX + 1)),
                         anyKey(),
                         model.coins.nextSerial() - 1 + random.below(3));
+            case 3, 4 ->
+                new RefundEscrows(
+                        oneIn(8) ? Ledger.TAG : Cashier.TAG,
+                        random.below(4),
+                        oneIn(3) ? random.below(model.escrows.everOpened.size() + 1) : Long.MAX_VALUE);
             default -> mint(anyKey());
         };
     }
@@ -176,7 +188,7 @@ final class LedgerRequestGenerator {
     }
 
     private Money.Hold hold(ClientId payer) {
-        return new Money.Hold(anyKey(), amountOf(payer), Duration.of(timeoutMicros(), ChronoUnit.MICROS), "order");
+        return new Money.Hold(anyKey(), amountOf(payer), "order");
     }
 
     private Request<?> byAmount(ClientId me) {
@@ -211,7 +223,7 @@ final class LedgerRequestGenerator {
         return switch (random.below(10)) {
             case 0 -> new Retire(ids);
             case 1, 2 -> ofService(new Money.PayCoins(victim, ids));
-            case 3 -> ofService(new Money.HoldCoins(victim, ids, hold(me).timeout()));
+            case 3 -> ofService(new Money.HoldCoins(victim, ids));
             case 4 ->
                 new Transfer(coins.stream().map(coin -> coin.to(madeUpKey())).toList());
             case 5 -> new Transfer(coins.stream().map(coin -> coin.to(anyKey())).toList());
@@ -230,7 +242,8 @@ final class LedgerRequestGenerator {
             default -> new Money.ReleasePart(id, anyKey(), partOf(escrow == null ? 0 : escrow.left()));
         };
         if (escrow != null && oneIn(4)) {
-            return ofTimer(escrow.deadlineMicros() - random.below(2), request);
+            return ofTimer(
+                    (id.issuer() == Ledger.TAG ? escrow.deadlineMicros() : deadline()) - random.below(2), request);
         }
         return id.issuer() == Ledger.TAG && !oneIn(4) ? request : ofService(request);
     }

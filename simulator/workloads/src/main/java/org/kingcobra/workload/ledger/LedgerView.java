@@ -1,16 +1,10 @@
 package org.kingcobra.workload.ledger;
 
-import static java.util.Objects.requireNonNull;
-
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.service.Services;
-import org.kingcobra.mac.EscrowId;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
 
@@ -35,14 +29,5 @@ record LedgerView(BatchExecutor state) {
     /** Whether a clock reading has left some due timers to the next one. */
     boolean hasBacklog() {
         return state.nextDueMicros() <= state.agreedTimeMicros();
-    }
-
-    /** Only a backlog can stop between two timers of the same time, and then the stored escrows tell where. */
-    boolean hasReached(EscrowId id, long deadlineMicros) {
-        return deadlineMicros <= state.agreedTimeMicros()
-                && (deadlineMicros < state.nextDueMicros()
-                        || Services.entries(
-                                        requireNonNull(state.activeServices().get(Ledger.NAME)))
-                                .noneMatch(entry -> entry.key().equals(Optional.of(id))));
     }
 }

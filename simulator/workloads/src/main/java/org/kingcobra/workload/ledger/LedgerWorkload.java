@@ -39,11 +39,6 @@ public final class LedgerWorkload implements Workload {
     }
 
     @Override
-    public boolean expects(Throwable thrown) {
-        return thrown.toString().contains(Cashier.Objection.UNLUCKY_REFUND.name());
-    }
-
-    @Override
     public Session begin(Setting setting) {
         LedgerSetup setup = LedgerSetup.of(setting);
         LedgerModel model = new LedgerModel(setup);

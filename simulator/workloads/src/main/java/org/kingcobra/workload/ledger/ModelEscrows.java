@@ -3,15 +3,12 @@ package org.kingcobra.workload.ledger;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.Coin;
 import org.kingcobra.mac.CoinId;
@@ -19,8 +16,9 @@ import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.OpenedEscrow;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
+import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
+import org.kingcobra.mac.LedgerQueries.EscrowState;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
@@ -37,7 +35,10 @@ final class ModelEscrows {
     private final ModelAccounts accounts;
     private final List<Cashier.Overheard> notices;
 
-    /** @param sender the client whose command has opened it */
+    /**
+     * @param sender the client on whose behalf the ledger refunds it
+     * @param deadlineMicros from then on the ledger refunds it. A service's escrow has none until the mint orders that
+     */
     record Escrow(ClientId sender, ClientId payer, Money.Hold terms, long deadlineMicros, long left) {
         ClientId payee() {
             return terms.payee();
@@ -52,29 +53,29 @@ final class ModelEscrows {
 
     OpenedEscrow openEscrow(OpenEscrow request, LedgerStep step) {
         step.require(request.amount() > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
-        Duration timeout = Duration.of(request.deadlineMicros() - step.nowMicros, ChronoUnit.MICROS);
-        EscrowId id = lock(Ledger.TAG, step.client, new Money.Hold(request.payee(), request.amount(), timeout), step);
+        long micros = request.deadlineMicros() - step.nowMicros;
+        step.require(micros > 0, LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
+        step.require(micros <= setup.timeoutMicrosMax(), LedgerStatus.DEADLINE_TOO_FAR);
+        Money.Hold terms = new Money.Hold(request.payee(), request.amount());
+        EscrowId id = lock(Ledger.TAG, step.client, terms, request.deadlineMicros(), step);
         Coin coin = new Coin(step.answer(request).coin().serial(), 0, request.amount());
         lockedCoins.put(id, coin);
         return new OpenedEscrow(id, coin);
     }
 
     Money.Held hold(ClientId payer, Money.Hold hold, LedgerStep step) {
-        return new Money.Held(lock(Cashier.TAG, payer, hold, step), hold.amount());
+        return new Money.Held(lock(Cashier.TAG, payer, hold, Long.MAX_VALUE, step), hold.amount());
     }
 
-    private EscrowId lock(int issuer, ClientId payer, Money.Hold hold, LedgerStep step) {
-        long micros = TimeUnit.MICROSECONDS.convert(hold.timeout());
+    private EscrowId lock(int issuer, ClientId payer, Money.Hold hold, long deadlineMicros, LedgerStep step) {
         accounts.requireFunds(payer, hold.amount(), step);
-        step.require(micros > 0, LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
-        step.require(micros <= setup.timeoutMicrosMax(), LedgerStatus.DEADLINE_TOO_FAR);
         step.takesStorage(setup);
         step.accept();
         EscrowId id = new EscrowId(
                 issuer,
                 everOpened.stream().filter(old -> old.issuer() == issuer).count() + 1);
         everOpened.add(id);
-        open.put(id, new Escrow(step.client, payer, hold, step.nowMicros + micros, hold.amount()));
+        open.put(id, new Escrow(step.client, payer, hold, deadlineMicros, hold.amount()));
         accounts.lock(payer, hold.amount());
         return id;
     }
@@ -83,7 +84,7 @@ final class ModelEscrows {
         EscrowId id = release.escrow();
         Escrow escrow = requireOpen(id, step);
         step.require(id.issuer() != Ledger.TAG || step.client.equals(escrow.payer), LedgerStatus.NOT_THE_PAYER);
-        step.require(step.nowMicros < escrow.deadlineMicros, LedgerStatus.DEADLINE_PASSED);
+        step.require(!hasExpired(id, escrow, step), LedgerStatus.DEADLINE_PASSED);
         step.accept();
         close(id);
         if (id.issuer() == Ledger.TAG) {
@@ -101,7 +102,6 @@ final class ModelEscrows {
     Payment releasePart(Money.ReleasePart part, LedgerStep step) {
         Escrow escrow = requireOpen(part.escrow(), step);
         step.require(part.escrow().issuer() == Cashier.TAG, LedgerStatus.HELD_BY_A_SERVICE);
-        step.require(step.nowMicros < escrow.deadlineMicros, LedgerStatus.DEADLINE_PASSED);
         step.require(part.amount() >= 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
         step.require(part.amount() <= escrow.left, LedgerStatus.INSUFFICIENT_FUNDS);
         step.accept();
@@ -119,15 +119,35 @@ final class ModelEscrows {
         if (step.isOfService && id.issuer() == Cashier.TAG && everOpened.contains(id) && !open.containsKey(id)) {
             return 0;
         }
-        Escrow escrow = requireOpen(id, step);
-        step.require(id.issuer() != Ledger.TAG || step.client.equals(escrow.payee()), LedgerStatus.NOT_THE_PAYEE);
+        Escrow escrow = step.requirePresent(open.get(id), LedgerStatus.ESCROW_UNKNOWN);
+        if (!hasExpired(id, escrow, step) || !step.client.equals(escrow.payer)) {
+            ClientId payee = requireOpen(id, step).payee();
+            step.require(id.issuer() != Ledger.TAG || step.client.equals(payee), LedgerStatus.NOT_THE_PAYEE);
+        }
         step.accept();
         close(id);
-        if (id.issuer() == Ledger.TAG) {
-            notices.add(Cashier.Overheard.of(
-                    new EscrowRefunded(id, escrow.payer, escrow.payee(), escrow.left, /* atDeadline= */ false)));
-        }
         return escrow.left;
+    }
+
+    Done refundAll(RefundEscrows order, LedgerStep step) {
+        Map<EscrowId, Escrow> named = new TreeMap<>(Maps.filterKeys(
+                open,
+                id -> id.issuer() == order.serviceTag()
+                        && id.number() >= order.first()
+                        && id.number() <= order.last()));
+        step.require(step.client.equals(setup.configuration().mint()), LedgerStatus.NOT_THE_MINT);
+        step.require(order.serviceTag() != Ledger.TAG, LedgerStatus.NOT_THE_PAYEE);
+        step.require(!named.isEmpty(), LedgerStatus.ESCROW_UNKNOWN);
+        step.accept();
+        named.forEach(
+                (id, old) -> open.put(id, new Escrow(step.client, old.payer, old.terms, step.nowMicros, old.left)));
+        return Done.DONE;
+    }
+
+    /** A client's deadline counts against the present, also in a late timer. */
+    private static boolean hasExpired(EscrowId id, Escrow escrow, LedgerStep step) {
+        return id.issuer() == Ledger.TAG
+                && escrow.deadlineMicros <= step.ledger.state().agreedTimeMicros();
     }
 
     private Escrow requireOpen(EscrowId id, LedgerStep step) {
@@ -154,20 +174,23 @@ final class ModelEscrows {
         accounts.lock(escrow.payer, -escrow.left);
     }
 
-    /** Refunds the escrows whose deadlines have come, and returns the clients on whose behalf that happens. */
-    List<ClientId> expire(BiPredicate<EscrowId, Long> isDue) {
-        List<ClientId> senders = new ArrayList<>();
+    /**
+     * Compares the open escrows. One whose deadline has come may have been refunded.
+     *
+     * @param nextDueMicros all due work before this time has run
+     */
+    void follow(List<EscrowState> actual, long nowMicros, long nextDueMicros) {
+        List<EscrowState> expected = new ArrayList<>();
         new TreeMap<>(open).forEach((id, escrow) -> {
-            if (isDue.test(id, escrow.deadlineMicros)) {
+            EscrowState state = new EscrowState(id, escrow.payer, escrow.payee(), escrow.left);
+            if (escrow.deadlineMicros <= nowMicros
+                    && (escrow.deadlineMicros < nextDueMicros || !actual.contains(state))) {
                 close(id);
-                senders.add(escrow.sender);
-                EscrowRefunded notice =
-                        new EscrowRefunded(id, escrow.payer, escrow.payee(), escrow.left, /* atDeadline= */ true);
-                if (Cashier.accepts(notice) && (escrow.left > 0 || escrow.terms.amount() == 0)) {
-                    notices.add(Cashier.Overheard.of(notice));
-                }
+                accounts.senders.add(escrow.sender);
+            } else {
+                expected.add(state);
             }
         });
-        return senders;
+        LedgerStep.expect("the escrows", expected, actual);
     }
 }

@@ -23,6 +23,8 @@ final class ActivityCounts {
         /** Convictions by the sequential test. */
         ALARMS,
         APPEALS,
+        /** Batches after which a case has waited for its redrawn panel. */
+        WAITS,
         /** Verdicts that the handler of a service has got. */
         SERVICE_VERDICTS
     }

@@ -6,6 +6,7 @@ import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -31,9 +33,13 @@ import org.kingcobra.bft.model.Rational;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCase;
 import org.kingcobra.court.CourtCommands;
+import org.kingcobra.court.CourtCommands.AcceptSplit;
 import org.kingcobra.court.CourtCommands.Cite;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.DecideCase;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.court.CourtCommands.OfferSplit;
 import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.CourtRules;
@@ -68,7 +74,6 @@ final class CourtModel {
     private static final class Trade {
         final EqualOrders order;
         final long warranty;
-        final long escrowEndMicros;
         final long windowEndMicros;
         boolean isDisputed;
         boolean isSettled;
@@ -76,11 +81,13 @@ final class CourtModel {
         /** Whether the test observes it; empty if that depends on the order within a batch, or on a pause that may have ended. */
         Optional<Boolean> isSampled = Optional.empty();
 
+        /** The outcome as it counts for the warranty and the test. */
         Optional<Outcome> outcome = Optional.empty();
+
+        int buyerPercent;
 
         Trade(EqualOrders order, ServiceRequest.RequestTerms terms, long windowEndMicros) {
             warranty = terms.warranty();
-            escrowEndMicros = terms.escrowEndMicros();
             this.order = order;
             this.windowEndMicros = windowEndMicros;
         }
@@ -91,7 +98,12 @@ final class CourtModel {
 
     private record CaseStep(long caseNumber, int panels, CourtCase.Phase phase) {}
 
+    /** A key has agreed to this share for the claimant. */
+    private record Consent(long caseNumber, ClientId key, int claimantPercent) {}
+
     private record OpenedSeal(long caseNumber, Vote vote, Digest seal) {}
+
+    private static final int WHOLE_PERCENT = 100;
 
     private static final Cusum TEST = Cusum.of(Rational.perMille(TradeActivity.DEFECT_PERMILLE), Rational.of(1, 4), 20);
 
@@ -99,6 +111,7 @@ final class CourtModel {
             ImmutableList.of(RegisterOffer.class, ReplyToRequest.class, SealVote.class, RevealVote.class, Cite.class);
 
     private final ActivityCounts tally;
+    private final RunningTime running;
     private final List<Wrong> wrong = new ArrayList<>();
 
     /** In the order of their replies, until the test has taken them. */
@@ -111,6 +124,9 @@ final class CourtModel {
     private final Set<ClientId> proven = new TreeSet<>();
     private final Set<Long> openCases = new TreeSet<>();
     private final Map<CaseStep, Long> deadlinesMicros = new HashMap<>(); // never iterated
+    private final Map<Long, ClientId> conceders = new TreeMap<>();
+    private final Map<Long, Integer> orderedPercents = new TreeMap<>();
+    private final Set<Consent> consents = new HashSet<>(); // never iterated
     private final Set<OpenedSeal> openedSeals = new HashSet<>(); // never iterated
     private final Map<RequestId, ByteString> bodies = new TreeMap<>();
     private final Map<List<ClientId>, Long> firstSampleMicros = new HashMap<>(); // never iterated
@@ -126,7 +142,8 @@ final class CourtModel {
     private final Map<Long, Verdict> undelivered = new TreeMap<>();
     private long newestRequest;
 
-    CourtModel(ActivityCounts tally) {
+    CourtModel(ActivityCounts tally, RunningTime running) {
+        this.running = running;
         this.tally = tally;
     }
 
@@ -157,6 +174,13 @@ final class CourtModel {
             openCases.add(number);
             claimants.put(number, signer);
         });
+        NamedRequest.decode(payload, Concede.class).ifPresent(concede -> conceders.put(concede.caseNumber(), signer));
+        NamedRequest.decode(payload, DecideCase.class)
+                .ifPresent(order -> orderedPercents.put(order.caseNumber(), order.claimantPercent()));
+        NamedRequest.decode(payload, OfferSplit.class)
+                .ifPresent(offer -> consents.add(new Consent(offer.caseNumber(), signer, offer.claimantPercent())));
+        NamedRequest.decode(payload, AcceptSplit.class)
+                .ifPresent(accept -> consents.add(new Consent(accept.caseNumber(), signer, accept.claimantPercent())));
         NamedRequest.decode(payload, RevealVote.class)
                 .ifPresent(reveal -> openedSeals.add(new OpenedSeal(
                         reveal.caseNumber(), reveal.vote(), Panel.seal(signer, reveal.vote(), reveal.salt()))));
@@ -172,7 +196,7 @@ final class CourtModel {
     }
 
     void replied(ServiceRequest request, long nowMicros) {
-        long windowEndMicros = nowMicros + request.terms().typeTerms().disputeWindowMicros();
+        long windowEndMicros = running.after(request.terms().typeTerms().disputeWindowMicros());
         Trade trade = new Trade(
                 new EqualOrders(request.provider(), bodies.getOrDefault(request.id(), ByteString.EMPTY)),
                 request.terms(),
@@ -228,9 +252,7 @@ final class CourtModel {
         tally.count(Kind.SERVICE_VERDICTS);
     }
 
-    /**
-     * The prices that the {@link DisputingService} must still hold. None may expire before its verdict is delivered.
-     */
+    /** The prices that the {@link DisputingService} must still hold. */
     long escrowedForClaims() {
         return claimants.size() * DisputingService.PRICE;
     }
@@ -239,18 +261,56 @@ final class CourtModel {
         if (!openCases.remove(number)) {
             broken("case " + number + " has a verdict, and was not open");
         }
-        decision.request().flatMap(this::trade).ifPresent(trade -> trade.outcome = Optional.of(decision.outcome()));
+        decision.request().flatMap(this::trade).ifPresent(trade -> {
+            trade.outcome = Optional.of(countsAs(decision));
+            trade.buyerPercent = decision.claimantPercent();
+        });
         decision.panels().forEach(panel -> checkVotes(number, decision.matter(), panel));
         tally.decided(decision);
-        if (!decision.panels().isEmpty()) {
-            Panel last = decision.panels().get(decision.panels().size() - 1);
-            Outcome expected = last.count(Vote.UPHOLD) > last.seats() / 2
-                    ? Outcome.UPHELD
-                    : last.count(Vote.REJECT) > last.seats() / 2 ? Outcome.REJECTED : Outcome.UNDECIDED;
-            if (decision.outcome() != expected) {
-                miscounted("case " + number + " is " + decision.outcome() + ", and its votes give " + expected);
-            }
+        boolean isWhole = decision.claimantPercent() == (decision.outcome().isForClaimant() ? WHOLE_PERCENT : 0);
+        if (!hasGround(number, decision) || isWhole == (decision.outcome() == Outcome.SPLIT)) {
+            miscounted("case " + number + " is " + decision.outcome() + " with " + decision.claimantPercent()
+                    + " % for the claimant, and neither a majority, its parties nor the authority have said so");
         }
+    }
+
+    /** Silence never ends a case. */
+    private boolean hasGround(long number, Verdict.Decision decision) {
+        Matter matter = decision.matter();
+        int percent = decision.claimantPercent();
+        boolean isOrdered = orderedPercents.getOrDefault(number, -1) == percent;
+        boolean isAgreed = Stream.of(matter.claimant(), matter.accused())
+                .allMatch(party -> consents.contains(new Consent(number, party, percent)));
+        return switch (decision.outcome()) {
+            case UPHELD -> hasMajority(decision, Vote.UPHOLD);
+            case REJECTED -> hasMajority(decision, Vote.REJECT);
+            case UNJUDGED -> hasMajority(decision, Vote.ABSTAIN);
+            case CONCEDED -> matter.accused().equals(conceders.get(number));
+            case ABANDONED -> matter.claimant().equals(conceders.get(number));
+            case AWARDED, DISMISSED -> isOrdered;
+            case SPLIT -> decision.reason().isPresent() ? isOrdered : isAgreed;
+        };
+    }
+
+    private static boolean hasMajority(Verdict.Decision decision, Vote vote) {
+        return Streams.findLast(decision.panels().stream())
+                .filter(last -> last.count(vote) > last.seats() / 2)
+                .isPresent();
+    }
+
+    /** A seller that gives up more than half has lost. So has a party that agrees to a split while it trails in the votes. */
+    private static Outcome countsAs(Verdict.Decision decision) {
+        if (decision.outcome() != Outcome.SPLIT) {
+            return decision.outcome();
+        }
+        List<Integer> leads = decision.panels().stream()
+                .filter(panel -> decision.reason().isEmpty())
+                .map(panel -> Integer.signum(panel.count(Vote.UPHOLD) - panel.count(Vote.REJECT)))
+                .toList();
+        if (decision.claimantPercent() > WHOLE_PERCENT / 2 || leads.contains(1)) {
+            return Outcome.CONCEDED;
+        }
+        return leads.contains(-1) ? Outcome.ABANDONED : Outcome.SPLIT;
     }
 
     private void checkVotes(long number, Matter matter, Panel panel) {
@@ -267,8 +327,8 @@ final class CourtModel {
         }
     }
 
-    /** Ends a trade, and returns whether its verdict, or the lack of one, gives the price to the seller. */
-    boolean settle(CourtCommands.TradeSettled event, long nowMicros) {
+    /** Ends a trade, and returns the part of its price that the buyer must get back. */
+    long settle(CourtCommands.TradeSettled event, long nowMicros) {
         RequestId request = event.request();
         Optional<Trade> open = trade(request).filter(trade -> !trade.isSettled);
         if (open.filter(trade -> trade.isDisputed == trade.outcome.isPresent()).isEmpty()) {
@@ -278,12 +338,10 @@ final class CourtModel {
             trade.isSettled = true;
             checkLoss(trade, event, nowMicros);
         });
-        return open.flatMap(trade -> trade.outcome)
-                .filter(Outcome::isForClaimant)
-                .isEmpty();
+        return event.price() * open.map(trade -> trade.buyerPercent).orElse(0) / WHOLE_PERCENT;
     }
 
-    /** A lost case takes exactly the warranty, unless a proof has taken the bond, or the ledger has ended the escrow. */
+    /** A lost case takes exactly the warranty, unless a proof has taken the bond. */
     private void checkLoss(Trade trade, CourtCommands.TradeSettled event, long nowMicros) {
         boolean isLost = trade.outcome.filter(Outcome::isForClaimant).isPresent();
         boolean isRemembered = nowMicros - firstReplyMicros.getOrDefault(trade.order, 0L)
@@ -292,7 +350,7 @@ final class CourtModel {
             trade.isSampled = isRemembered ? Optional.of(false) : Optional.empty();
         }
         long due = isLost ? trade.warranty : 0;
-        boolean mayBeLess = proven.contains(trade.order.seller) || nowMicros >= trade.escrowEndMicros;
+        boolean mayBeLess = proven.contains(trade.order.seller);
         if (event.warrantyLost() > due || (event.warrantyLost() < due && !mayBeLess)) {
             broken(trade.order.seller + " should lose " + due + ": " + event);
         }
@@ -314,7 +372,7 @@ final class CourtModel {
         for (Iterator<Trade> oldest = trades.values().iterator(); oldest.hasNext(); ) {
             Trade trade = oldest.next();
             ClientId seller = trade.order.seller;
-            if (!trade.isSettled && !trade.isDisputed && trade.windowEndMicros <= executor.agreedTimeMicros()) {
+            if (!trade.isSettled && !trade.isDisputed && running.hasPassed(trade.windowEndMicros)) {
                 broken("a dispute window of " + seller + " is open after " + trade.windowEndMicros);
             }
             Set<Integer> before = scores.computeIfAbsent(seller, first -> Set.of(0));
@@ -328,7 +386,7 @@ final class CourtModel {
         scores.replaceAll((seller, possible) -> checkScore(court.record(seller), possible, waiting.get(seller)));
     }
 
-    /** Each phase ends at its deadline, and begins once for each panel. So every case ends. */
+    /** Each phase ends in time, and begins once for each panel. A case may wait only once the whole roll has seats. */
     private void checkDeadline(long number, BatchExecutor executor) {
         LookUpCase query = new LookUpCase(number);
         Optional<CourtCase> found = ExecutorOutput.read(executor, query).value();
@@ -337,16 +395,21 @@ final class CourtModel {
             return;
         }
         CourtCase open = found.get();
-        long deadline = micros(open.deadline());
-        long first = deadlinesMicros.computeIfAbsent(
-                new CaseStep(number, open.panels().size(), open.phase()), step -> deadline);
-        long left = deadline - executor.agreedTimeMicros();
-        if (deadline != first
-                || left <= 0
-                || left > MarketLimits.DAY_MICROS
-                || open.panels().size() > 2) {
-            broken("case " + number + " is in the phase " + open.phase() + " at " + executor.agreedTimeMicros()
-                    + ", until " + deadline + ", and its first deadline was " + first);
+        if (open.phase() == CourtCase.Phase.WAITING) {
+            if (open.panel().seats() < open.panel().rollSize()) {
+                broken("case " + number + " waits, and its panel is not drawn anew: " + open.panel());
+            }
+            tally.count(Kind.WAITS);
+            return;
+        }
+        long endMicros = deadlinesMicros.computeIfAbsent(
+                new CaseStep(number, open.panels().size(), open.phase()),
+                step -> running.after(Math.min(
+                        TimeUnit.MICROSECONDS.convert(open.responseTime()),
+                        micros(open.deadline()) - executor.agreedTimeMicros())));
+        if (running.hasPassed(endMicros) || open.panels().size() > 2) {
+            broken("case " + number + " is still in the phase " + open.phase() + " after the running time "
+                    + endMicros);
         }
     }
 
@@ -354,10 +417,10 @@ final class CourtModel {
         Set<Integer> after = new TreeSet<>();
         Outcome outcome = trade.outcome.orElse(Outcome.REJECTED);
         for (int score : before) {
-            if (outcome == Outcome.UNDECIDED || !trade.isSampled.orElse(false)) {
+            if (outcome == Outcome.SPLIT || !trade.isSampled.orElse(false)) {
                 after.add(score);
             }
-            if (outcome != Outcome.UNDECIDED && trade.isSampled.orElse(true)) {
+            if (outcome != Outcome.SPLIT && trade.isSampled.orElse(true)) {
                 int next = TEST.next(score, outcome.isForClaimant());
                 after.add(TEST.isAlarm(next) ? 0 : next);
             }

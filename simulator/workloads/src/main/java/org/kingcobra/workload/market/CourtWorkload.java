@@ -58,6 +58,7 @@ public final class CourtWorkload extends ActivityWorkload {
             void go() {
                 paying.mintOnce();
                 if (judging.isStepping()) {
+                    judging.acceptSplit();
                     trading.deliver();
                     return;
                 }

@@ -9,11 +9,17 @@ import org.kingcobra.sim.workload.Setting;
 
 /**
  * The replicas' clocks. They begin in 2026. In some groups they run so fast that hours or days pass between two
- * readings.
+ * readings. Those groups send the readings of real replicas, and half of them have outages.
  */
 final class MarketClock {
     private static final long BEGINS_MICROS = 1_767_225_600_000_000L;
-    private static final ImmutableList<Long> RATES = ImmutableList.of(1L, 600L, 86_400L);
+    private static final long RATE_WITH_OUTAGES = 600;
+    private static final ImmutableList<Long> RATES = ImmutableList.of(1L, RATE_WITH_OUTAGES, 86_400L);
+
+    /** The length of an outage and the time between two, in readings. */
+    private static final int OUTAGE_READINGS = 60;
+
+    private static final int READINGS_BEFORE_FIRST_OUTAGE = 8;
 
     private static final int ROUNDS_PER_READING = 4;
     private static final int PERIOD_MILLIS_MIN = 25;
@@ -31,7 +37,15 @@ final class MarketClock {
     }
 
     long epochMicros(long passedMicros) {
-        return BEGINS_MICROS + rate * passedMicros;
+        long readings = rate * passedMicros / readingMicros();
+        long outages = (readings + OUTAGE_READINGS - READINGS_BEFORE_FIRST_OUTAGE) / OUTAGE_READINGS;
+        long outageMicros = rate == RATE_WITH_OUTAGES ? outages * OUTAGE_READINGS * readingMicros() : 0;
+        return BEGINS_MICROS + rate * passedMicros + outageMicros;
+    }
+
+    /** Real readings may lengthen a delay by seconds, which is a whole run unless the clocks are fast. */
+    boolean isManual() {
+        return rate == 1;
     }
 
     long nowMicros() {

@@ -6,7 +6,6 @@ import static org.kingcobra.sim.check.InvariantId.FUSION_IS_SOUND;
 import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
 
-import com.google.common.collect.Range;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,6 +103,7 @@ final class MarketInvariants implements Check {
         }
         checked = event.sequence();
         if (order.lastSequence() == checked) {
+            known.model().running().endBatch(event.executor().outageMicros());
             money(event);
             rounds(event);
             convictions(event);
@@ -139,11 +139,11 @@ final class MarketInvariants implements Check {
                         .mapToLong(deal -> deal.coin().value())
                         .sum()
                 + known.model().court().escrowedForClaims();
-        Range<Long> ofTrades = known.model()
+        long ofTrades = known.model()
                 .routing()
-                .escrowed(known.model().nowMicros(), event.executor().service(CourtService.class));
+                .escrowed(known.model().running(), event.executor().service(CourtService.class));
         long escrowed = ledger.supply().escrowed();
-        if (!ofTrades.contains(escrowed - promised)) {
+        if (escrowed != promised + ofTrades) {
             findings.add(
                     DEADLINES_ARE_MET,
                     event,

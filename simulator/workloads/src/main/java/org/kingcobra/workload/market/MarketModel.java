@@ -68,7 +68,8 @@ final class MarketModel implements Model {
     private final TreeMap<EscrowId, Deal> open = new TreeMap<>();
     private final List<Settled> settled = new ArrayList<>();
     private final List<String> wrong = new ArrayList<>();
-    private final QueueModel queue = new QueueModel(wrong);
+    private final RunningTime running;
+    private final QueueModel queue;
     private final RoutingModel routing = new RoutingModel(wrong);
     private final RoundModel rounds = new RoundModel();
     private final FraudModel cheats = new FraudModel();
@@ -83,9 +84,11 @@ final class MarketModel implements Model {
 
     private long nowMicros;
 
-    MarketModel(ActivityCounts tally) {
+    MarketModel(ActivityCounts tally, RunningTime running) {
+        this.running = running;
+        this.queue = new QueueModel(wrong, running);
         this.tally = tally;
-        this.court = new CourtModel(tally);
+        this.court = new CourtModel(tally, running);
     }
 
     SortedMap<EscrowId, Deal> open() {
@@ -106,6 +109,10 @@ final class MarketModel implements Model {
 
     CourtModel court() {
         return court;
+    }
+
+    RunningTime running() {
+        return running;
     }
 
     long nowMicros() {
@@ -140,6 +147,7 @@ final class MarketModel implements Model {
         List.copyOf(open.entrySet()).stream()
                 .filter(entry -> entry.getValue().deadlineMicros() <= nowMicros)
                 .forEach(entry -> settle(entry.getKey(), entry.getValue().payer(), "at the deadline"));
+        running.onTime(nowMicros);
         queue.onTime(nowMicros);
     }
 
@@ -296,24 +304,16 @@ final class MarketModel implements Model {
         }
     }
 
-    /** Events come after all commands of their batch. So it is unknown whether a deadline in that batch came first. */
+    /** A price is a single unit, which a split leaves to the seller. */
     void heard(TradeSettled event) {
-        boolean isForSeller = court.settle(event, nowMicros);
-
-        if (event.isPaidToSeller() && !isForSeller) {
-            wrong.add("the court pays a seller that has lost: " + event);
+        RequestId request = event.request();
+        long refund = court.settle(event, nowMicros);
+        boolean isForSeller = refund < event.price();
+        if (event.refunded() != refund || event.isPaidToSeller() != isForSeller) {
+            wrong.add("the court reports " + event + " against its verdict");
         }
-        routing.terms(event.request())
-                .filter(terms -> nowMicros < terms.escrowEndMicros())
-                .ifPresent(terms -> {
-                    ended(
-                            event.request(),
-                            isForSeller ? terms.provider() : event.request().buyer(),
-                            "by the court");
-                    if (isForSeller && !event.isPaidToSeller()) {
-                        wrong.add("the court reports " + event + " against its verdict");
-                    }
-                });
+        routing.terms(request)
+                .ifPresent(terms -> ended(request, isForSeller ? terms.provider() : request.buyer(), "by the court"));
         routing.settled(event.request());
     }
 

@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtRules;
 import org.kingcobra.fusion.service.FusionService;
@@ -51,8 +50,8 @@ final class MarketSession implements Session {
         this.setting = setting;
         this.tally = tally;
         this.activities = activities;
-        this.model = new MarketModel(tally);
         this.calendar = new MarketClock(setting);
+        this.model = new MarketModel(tally, new RunningTime(calendar.isManual()));
     }
 
     @Override
@@ -70,12 +69,17 @@ final class MarketSession implements Session {
                         .withBond(BOND)
                         .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))),
                 IdempotencyService.mount(MarketModel.ID_RETENTION),
-                Services.mount("claims", DisputingService::new));
+                DisputingService.MOUNT);
     }
 
     @Override
     public long epochMicros(long passedMicros) {
         return calendar.epochMicros(passedMicros);
+    }
+
+    @Override
+    public long clockPeriodMicros() {
+        return calendar.isManual() ? 0 : calendar.readingMicros();
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.court.CourtCommands.AcceptSplit;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
@@ -41,9 +42,13 @@ final class Participant extends ClientProgram {
     record Thrown(ClientId at, String what) {}
 
     /** The messages that others have sent to one participant. They survive crashes. */
-    record Mail(ArrayDeque<EscrowId> escrows, ArrayDeque<PaymentSlip> slips, ArrayDeque<SignedReading> readings) {
+    record Mail(
+            ArrayDeque<EscrowId> escrows,
+            ArrayDeque<PaymentSlip> slips,
+            ArrayDeque<SignedReading> readings,
+            ArrayDeque<AcceptSplit> splits) {
         Mail() {
-            this(new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>());
+            this(new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>());
         }
     }
 

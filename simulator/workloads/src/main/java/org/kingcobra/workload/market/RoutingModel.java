@@ -1,6 +1,5 @@
 package org.kingcobra.workload.market;
 
-import com.google.common.collect.Range;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.TreeMultimap;
 import java.util.List;
@@ -74,31 +73,23 @@ final class RoutingModel {
         held.remove(id);
     }
 
-    /**
-     * The prices, fees and warranties in escrow. The ledger refunds those of a case that has outlasted its deadline. The
-     * model does not know the bond's part of such a warranty, so it then gives a range.
-     */
-    Range<Long> escrowed(long nowMicros, CourtService court) {
+    /** The prices, fees and warranties in escrow. */
+    long escrowed(RunningTime running, CourtService court) {
         long sum = 0;
-        long unsure = 0;
         Set<ClientId> sellers = new TreeSet<>();
         for (Map.Entry<RequestId, ServiceRequest.RequestTerms> trade : held.entrySet()) {
             ServiceRequest.RequestTerms terms = trade.getValue();
             long warranty = replied.contains(trade.getKey()) ? terms.warranty() : 0;
             boolean holdsFee = terms.typeTerms().isDisputable() && !disputed.contains(trade.getKey());
-            if (nowMicros < terms.escrowEndMicros()) {
-                sum += terms.price() + warranty + (holdsFee ? court.disputeFee() : 0);
-            } else {
-                unsure += warranty;
-            }
-            if (!replied.contains(trade.getKey()) && nowMicros >= terms.deadlineMicros()) {
+            sum += terms.price() + warranty + (holdsFee ? court.disputeFee() : 0);
+            if (!replied.contains(trade.getKey()) && running.hasPassed(terms.startMicros() + terms.timeFrameMicros())) {
                 wrong.add(trade.getKey() + " is open after its deadline");
             }
             sum -= warranty > 0 && sellers.add(terms.provider())
                     ? court.record(terms.provider()).staked()
                     : 0;
         }
-        return Range.closed(sum, sum + unsure);
+        return sum;
     }
 
     /** The terms of a trade that has not ended. */

@@ -20,7 +20,7 @@ class CourtWorkloadTest {
     private static final int SEEDS_MAX = 8;
 
     @Test
-    void eightMembersReachVerdictsForBothSidesAnAppealAnAlarmAndAProof() {
+    void eightMembersReachEachKindOfEndARedrawAnAppealAnAlarmAndAProof() {
         ActivityCounts tally = new ActivityCounts();
         for (int seed = 0; seed < SEEDS_MAX && !hasReachedAll(tally); seed++) {
             String text = "v2:4:" + seed + ":court:4.128.64.1048576.1024.1000000.250000.1000000:8.450.8.6000"
@@ -32,8 +32,8 @@ class CourtWorkloadTest {
     }
 
     private static boolean hasReachedAll(ActivityCounts tally) {
-        return tally.outcomes().containsAll(EnumSet.of(Outcome.CONCEDED, Outcome.UPHELD, Outcome.REJECTED))
-                && Stream.of(Kind.APPEALS, Kind.SERVICE_VERDICTS, Kind.ALARMS, Kind.CONVICTIONS)
+        return tally.outcomes().containsAll(EnumSet.complementOf(EnumSet.of(Outcome.UNJUDGED, Outcome.DISMISSED)))
+                && Stream.of(Kind.APPEALS, Kind.WAITS, Kind.SERVICE_VERDICTS, Kind.ALARMS, Kind.CONVICTIONS)
                         .allMatch(kind -> tally.of(kind) > 0);
     }
 }

@@ -66,7 +66,7 @@ class MarketInvariantsTest {
             FusionService.MOUNT,
             MarketService.mount(MINT.id()),
             Court.mount(CourtRules.defaults(MINT.id(), List.of())));
-    private final MarketModel model = new MarketModel(new ActivityCounts());
+    private final MarketModel model = new MarketModel(new ActivityCounts(), new RunningTime(/* isManual= */ true));
     private final Violations findings = new Violations();
     private MarketInvariants invariants = invariants(Set.of());
     private int eventsSeen;
@@ -139,7 +139,7 @@ class MarketInvariantsTest {
     }
 
     private void advanceTo(long micros) {
-        harness.advanceTo(micros);
+        harness.runTo(micros);
         model.onTime(micros);
         look();
     }
@@ -191,7 +191,7 @@ class MarketInvariantsTest {
         begin();
         order(MINT, RequestedOperation.of(new Mint(97, 1, ALICE.id())));
         order(ALICE, hold(BOB));
-        harness.advanceTo(DEADLINE);
+        harness.runTo(DEADLINE);
         model.onTime(DEADLINE);
         assertTrue(order(ALICE, RequestedOperation.of(new Join("alice"))).isDone());
         assertEquals(0, harness.service(LedgerService.class).balance(ALICE.id()));

@@ -1,0 +1,70 @@
+package org.kingcobra.console;
+
+import com.google.common.collect.Streams;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.internal.typed.ListLateWork;
+import org.kingcobra.bft.internal.typed.ListLateWork.LateWork;
+import org.kingcobra.console.ServiceWarning.Kind;
+import org.kingcobra.court.CourtCommands.ListWaitingCases;
+import org.kingcobra.court.CourtCommands.WaitingCases;
+
+/** Overdue work, failing handlers, and cases without arbiters. A service gets at most one warning of each kind. */
+public record WaitingWork(List<LateWork> late, List<WaitingCases> cases) {
+    public static final WaitingWork NONE = new WaitingWork(List.of(), List.of());
+
+    static WaitingWork read(QuerySource source) {
+        return new WaitingWork(
+                source.call(new ListLateWork()).all(),
+                Lookups.findIn(source, new ListWaitingCases()).orElse(List.of()));
+    }
+
+    /** The oldest overdue work of each service that has some. */
+    public Collection<LateWork> overdue() {
+        return firstOfEachOwner(late.stream().filter(work -> !work.overdue().isZero()));
+    }
+
+    Collection<LateWork> failing() {
+        return firstOfEachOwner(late.stream()
+                .filter(work -> work.failures() > 0)
+                .sorted(Comparator.comparingInt(LateWork::failures).reversed()));
+    }
+
+    private static Collection<LateWork> firstOfEachOwner(Stream<LateWork> all) {
+        Map<String, LateWork> first = new TreeMap<>();
+        all.forEachOrdered(work -> first.putIfAbsent(work.owner(), work));
+        return first.values();
+    }
+
+    Stream<ServiceWarning> warnings(Instant now) {
+        return Streams.concat(
+                failing().stream().map(WaitingWork::ofFailure),
+                overdue().stream().map(WaitingWork::ofBacklog),
+                cases.stream().map(waiting -> ofCases(waiting, now)));
+    }
+
+    private static ServiceWarning ofFailure(LateWork late) {
+        String reason = late.work() + " has failed " + Html.count(late.failures(), "time");
+        return warning(Kind.FAILING_HANDLER, late.owner(), reason);
+    }
+
+    private static ServiceWarning ofBacklog(LateWork late) {
+        return warning(Kind.OVERDUE_WORK, late.owner(), late.work() + " is " + Html.span(late.overdue()) + " late");
+    }
+
+    private static ServiceWarning ofCases(WaitingCases cases, Instant now) {
+        String reason = "case " + cases.oldestCase() + " began to wait " + Html.age(cases.since(), now)
+                + (cases.count() > 1 ? " as the first of " + Html.number(cases.count()) : "");
+        return warning(Kind.WAITING_CASE, cases.service(), reason);
+    }
+
+    private static ServiceWarning warning(Kind kind, String service, String reason) {
+        return new ServiceWarning(kind, service, service, ServiceWarning.Owner.NAMED, Optional.empty(), reason);
+    }
+}

@@ -1,0 +1,197 @@
+package org.kingcobra.cli.group;
+
+import static com.google.common.base.Preconditions.checkState;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.ObjectArrays;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.typed.ListLateWork;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.console.ConsolePage;
+import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.ConsoleTown;
+import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.Disputes;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+
+/** Real backlogs, failures and waiting cases, as {@code status} and the console show them. */
+class WaitingWorkTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    record OpenStation(ChannelRules rules) implements Command<Done> {}
+
+    enum Bug {
+        NONE,
+        THROWS,
+        REFUSES,
+        REFUSES_TEMPORARILY,
+        EXCEEDS_THE_WORK_LIMIT
+    }
+
+    record Install(Bug bug) implements Command<Done> {}
+
+    record Claim() implements Command<Long> {}
+
+    record PlanPayouts(int count) implements Command<Done> {}
+
+    record PayOut() {}
+
+    private static final class Insurance {
+        Insurance(Definition service) {
+            ServiceCell<Bug> bug = service.cell("bug", Bug.class, Bug.THROWS);
+            service.temporaryRefusals(Bug.REFUSES_TEMPORARILY);
+            Consumer<Invocation> handler = call -> {
+                checkState(bug.get() != Bug.THROWS);
+                service.spend(bug.get() == Bug.EXCEEDS_THE_WORK_LIMIT ? Integer.MAX_VALUE : 1);
+                call.require(bug.get() == Bug.NONE, bug.get());
+            };
+            Disputes<Long> claims =
+                    Disputes.declare(service, "frost", Long.class, (key, verdict, call) -> handler.accept(call));
+            service.command(Claim.class, (claim, call) -> claims.open(call, 1L, ConsoleTown.key("bob"), "Frost?", ""));
+            service.action(OpenStation.class, (open, call) -> call.call(new CreateChannel("station", open.rules)));
+            service.on(ClosedRound.class, (round, call) -> handler.accept(call));
+            service.action(Install.class, (install, call) -> bug.set(install.bug));
+            service.action(
+                    PlanPayouts.class,
+                    (plan, call) -> IntStream.range(0, plan.count)
+                            .forEach(unused -> call.at(call.now().plus(MINUTE), new PayOut())));
+            service.timer(PayOut.class, (payout, call) -> service.spend(500_000));
+        }
+    }
+
+    private final ServiceHarness group = ServiceHarness.with(
+                    ObjectArrays.concat(ConsoleTown.mounts(), Services.mount(21, "insurance", Insurance::new)))
+            .expectingFailures();
+    private final ConsoleTown town = new ConsoleTown(group::client, () -> now().toEpochMilli());
+    private final Client alice = group.client("alice");
+
+    @BeforeEach
+    void start() {
+        group.advanceTo(Instant.parse("2030-01-01T00:00:00Z"));
+    }
+
+    private Instant now() {
+        return Instant.ofEpochMilli(group.agreedTimeMicros() / 1_000);
+    }
+
+    private List<String> status() {
+        List<String> lines = new ArrayList<>();
+        new StatusDetections(lines::add).addServices(ServiceHealth.read(alice, Map.of(), now()));
+        return lines;
+    }
+
+    private void assertShown(String kind, String service, String reason) {
+        StatusDetections json = new StatusDetections(line -> {});
+        json.addServices(ServiceHealth.read(alice, Map.of(), now()));
+        assertEquals(
+                new StatusDetections.Detection(kind, service, service, "none", reason),
+                json.all().get(0));
+        assertTrue(status().get(0).contains("(" + service + ": " + reason + ")"), status()::toString);
+        String page = ConsolePage.html(ConsoleSnapshot.read(alice, Map.of(), now()), List.of());
+        assertTrue(page.contains("<li>" + service + ": " + reason + "</li>"));
+    }
+
+    private void measureWithAFailingListener() {
+        List<ChannelRules.Sensor> sensors = Stream.of("door", "desk", "shelf", "window")
+                .map(name -> new ChannelRules.Sensor(ConsoleTown.key(name), name))
+                .toList();
+        alice.call(new OpenStation(
+                ChannelRules.periodic(new ChannelRules.Unit("Cel", 2), MINUTE, BigDecimal.ONE, 1, sensors)));
+        for (int round = 0; round < 7; round++) {
+            town.measure("insurance/station", 100, 0);
+            group.advance(MINUTE);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    void aFailingVerdictHandlerNamesItsServiceAndNotTheCourt(Bug bug) {
+        alice.call(new Install(bug));
+        town.join("alice", "alice");
+        town.enrol("arbiter", true);
+        town.client("bob").call(new Concede(alice.call(new Claim())));
+        group.advance(MINUTE);
+        assertLinesMatch(List.of("1 service has a failing handler \\(insurance: court.Delivery .*"), status());
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    void aFailingListenerNamesItsServiceAndNotTheSensorsUntilItIsRepaired(Bug bug) {
+        alice.call(new Install(bug));
+        measureWithAFailingListener();
+        assertShown("failing_handler", "insurance", "fusion.HandOverRound has failed 9 times");
+        assertEquals(1, status().size());
+
+        alice.call(new Install(Bug.NONE));
+        group.advance(MINUTE.multipliedBy(2));
+        assertEquals(List.of(), status());
+    }
+
+    @Test
+    void aFailingListenerHidesNoStaleChannelButIsTheFirstThingToFix() {
+        measureWithAFailingListener();
+        group.advance(MINUTE.multipliedBy(10));
+        assertLinesMatch(
+                List.of(
+                        "1 service has a failing handler.*",
+                        ".* stale .* First fix the failing handler of insurance.*"),
+                status());
+    }
+
+    @Test
+    void aBacklogIsShownFromTenSecondsUntilItEnds() {
+        alice.call(new PlanPayouts(100));
+        group.advanceTo(now().plusSeconds(70));
+        assertEquals(List.of(), status());
+
+        group.advanceTo(now().plusSeconds(290));
+        assertShown("overdue_work", "insurance", "PayOut is 5 min late");
+        var query = new ListLateWork();
+        var ordered = NamedRequest.answer(query, alice.execute(NamedRequest.TAG, NamedRequest.payloadOf(query)));
+        assertEquals(alice.call(query), ordered.orThrow());
+
+        group.advance(MINUTE);
+        assertEquals(List.of(), status());
+    }
+
+    @Test
+    void casesWithoutVotesNameTheirServiceUntilTheyEnd() {
+        town.openMarket();
+        town.join("seller", "seller");
+        town.offer("seller");
+        town.enrol("arbiter", true);
+        List<Long> cases = List.of(town.cheat("seller", "alice"), town.cheat("seller", "bob"));
+        assertEquals(List.of(), status());
+
+        group.advance(Duration.ofHours(6));
+        assertShown("waiting_case", "market", "case 1 began to wait 4 h ago as the first of 2");
+
+        cases.forEach(number -> town.client("seller").call(new Concede(number)));
+        assertLinesMatch(List.of("1 of 1 arbiter is silent.*"), status());
+    }
+}
