@@ -68,6 +68,11 @@ public final class CollusionPlan {
         colluders.put(replicaId, colluder);
     }
 
+    /** Forgets all colluders, because their ids may pass to honest replicas. */
+    public void clearColluders() {
+        colluders.clear();
+    }
+
     Collection<Collusion> colluders() {
         return colluders.values();
     }

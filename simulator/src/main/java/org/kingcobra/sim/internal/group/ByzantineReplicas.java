@@ -71,6 +71,7 @@ final class ByzantineReplicas {
     void endAll() {
         episode++;
         byzantine.values().forEach(faulty -> List.of(Behavior.values()).forEach(faulty::end));
+        plan.clearColluders();
         group.faultBudget().endEpisode();
     }
 

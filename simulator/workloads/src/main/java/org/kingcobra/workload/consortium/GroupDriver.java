@@ -265,7 +265,7 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
         advanceClocks(micros, TimeUnit.MICROSECONDS.convert(GroupOptions.DEFAULT.clockPeriod()));
     }
 
-    /** The same for clocks of any period; with 0 the step is running time. A hostile replica reports any time, and may claim 0. */
+    /** The same for clocks of any period; 0 stands for a manual clock. A hostile replica reports any time, and may claim 0. */
     void advanceClocks(long micros, long periodMicros) {
         long now = micros
                 + Math.max(

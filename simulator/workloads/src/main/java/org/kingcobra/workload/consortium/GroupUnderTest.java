@@ -26,7 +26,7 @@ interface GroupUnderTest {
     /** Orders one operation in a batch of its own. */
     Reply call(Identity key, RequestedOperation operation);
 
-    /** Advances agreed time in one step. */
+    /** Advances running time in one step. */
     void advance(long micros);
 
     default Digest groupId() {

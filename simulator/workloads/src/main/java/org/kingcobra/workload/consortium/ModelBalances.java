@@ -72,8 +72,8 @@ final class ModelBalances {
     }
 
     void pay(ClientId payer, Money.Pay pay, BatchExecutor state) {
-        unless(!isRevoked(pay.to(), state), LedgerStatus.RECEIVER_REVOKED);
         unless(pay.amount() > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
+        unless(!isRevoked(pay.to(), state), LedgerStatus.RECEIVER_REVOKED);
         take(payer, pay.amount());
         free.add(pay.to(), pay.amount());
     }

@@ -31,6 +31,11 @@ record ReplicatedGroupUnderTest(Supplier<GroupDriver> group, PartyTraffic busine
 
     @Override
     public void advance(long micros) {
+        long outageMicros = state().outageMicros();
         group.get().advanceClocks(micros, /* periodMicros= */ 0);
+        if (state().outageMicros() > outageMicros) {
+            // A hostile replica's earlier reading was far ahead and had a period. This step has replaced it.
+            group.get().advanceClocks(micros, /* periodMicros= */ 0);
+        }
     }
 }

@@ -169,8 +169,10 @@ record TradeGenerator(CommerceClients merchants, List<Identity> traders, RandomS
             merchants.govern(new DecideCase(open.number(), random.pick(List.of(0, 33, 100)), "no arbiter"));
         } else if (choice == 2) {
             int percent = 50 + random.below(2);
-            merchants.send(buyer, new OfferSplit(open.number(), percent, 0));
-            merchants.send(seller, new AcceptSplit(open.number(), percent, 0));
+            // The buyer may have lost its permit. The workload "court" accepts offers that nobody has made.
+            if (merchants.send(buyer, new OfferSplit(open.number(), percent, 0)).isDone()) {
+                merchants.send(seller, new AcceptSplit(open.number(), percent, 0));
+            }
         } else if (open.phase() == CourtCase.Phase.ANSWER) {
             merchants.send(
                     seller,
