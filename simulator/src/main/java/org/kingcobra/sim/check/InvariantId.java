@@ -20,9 +20,8 @@ public enum InvariantId {
     NO_FALSE_ACCUSATION("no honest replica is accused"),
     FAULTS_ARE_REPORTED(
             "a replica is reported if it equivocates, proposes a forged envelope, or sends a reply that f+1 contradict"),
-    FUSION_IS_SOUND(
-            "a fused value is within the readings of the honest sensors, and holds the truth if all of them were received;"
-                    + " a service hears its channel's rounds once each, in order, from its own queue"),
+    FUSION_IS_SOUND("a fused value is within the honest readings, and holds the truth if all arrived;"
+            + " a service hears each round once, in order"),
     BOUNDED_RESOURCES("other nodes cannot make a replica use unbounded memory or disk"),
     DETERMINISM("equal seeds give equal runs"),
     VOTES_ARE_KEPT(
