@@ -15,8 +15,6 @@
 
     <properties>
         <module.name>org.kingcobra.spring</module.name>
-        <!-- The starter is compiled and tested with the older line. cli/launcher/platforms runs its tests on both. -->
-        <spring-boot.version>3.5.16</spring-boot.version>
         <spring-boot-4.version>4.0.0</spring-boot-4.version>
         <jackson-3.version>3.0.2</jackson-3.version>
     </properties>
@@ -98,19 +96,7 @@
         <dependency>
             <groupId>com.h2database</groupId>
             <artifactId>h2</artifactId>
-            <version>2.3.232</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.postgresql</groupId>
-            <artifactId>postgresql</artifactId>
-            <version>42.7.13</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-starter-validation</artifactId>
-            <version>${spring-boot.version}</version>
+            <version>${h2.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>

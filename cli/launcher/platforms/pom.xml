@@ -40,6 +40,11 @@
             <groupId>org.kingcobra</groupId>
             <artifactId>kingcobra-spring-boot-starter</artifactId>
         </dependency>
+        <dependency>
+            <!-- for docs/examples/spring-boot -->
+            <groupId>org.kingcobra</groupId>
+            <artifactId>mac-state</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

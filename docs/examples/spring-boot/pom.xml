@@ -20,6 +20,11 @@
             <version>0.1.0</version>
         </dependency>
         <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>mac-state</artifactId>
+            <version>0.1.0</version>
+        </dependency>
+        <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-web</artifactId>
         </dependency>

@@ -1,6 +1,6 @@
 // A client that signs with its own key, and believes only receipts (docs/how-to/call-with-your-own-key.md).
 import type { AnswerOf, EventOf, Events, RequestOf, Requests } from "./api.js";
-import { type Bytes, hex, long, textOf } from "./bytes.js";
+import { type Bytes, fromHex, hex, long, sha256, sized, textOf } from "./bytes.js";
 import { type Type, decode, encode, record } from "./codec.js";
 import type { Operation, RequestId, Signer } from "./envelope.js";
 import { ASK_TIME, EXECUTE_ONCE, named, once, orderedRead } from "./envelope.js";
@@ -67,6 +67,24 @@ export interface ClientOptions {
   timeoutMillis?: number;
 }
 
+/** With BY_PARTY, the party can replace a lost key, and can therefore also take all that the client owns. */
+export type KeyRecovery = "NONE" | "BY_PARTY";
+
+/** The request `PermitClient`. It holds no secret, and can be sent to a registrar as JSON. */
+export interface Consent {
+  key: string;
+  party: string;
+  recovery: KeyRecovery;
+  consent: string;
+}
+
+/** The request `ReplaceKey`. It holds no secret, and can be sent to a registrar as JSON. */
+export interface SuccessorProof {
+  client: string;
+  newKey: string;
+  proof: string;
+}
+
 export interface Answer<T> {
   value: T;
   /** The party of the caller's key, as the receipt proves it. */
@@ -125,6 +143,8 @@ function startOf(after: string) {
 export class Client<Paths = unknown> {
   readonly #trust: Trust;
   readonly #types: Type[];
+  readonly #signer: Signer;
+  readonly #address: string;
   readonly #gateway: Gateway;
   readonly #timeoutMillis: number;
   #time = { micros: 0, readAt: 0 };
@@ -142,6 +162,51 @@ export class Client<Paths = unknown> {
     this.#types = typesOf(trust);
     this.#gateway = new Gateway(new URL(gateway.replace(/(\/relay)?\/?$/, "/relay")), trust, signer);
     this.#timeoutMillis = timeoutMillis;
+    this.#signer = signer;
+    this.#address = gateway;
+  }
+
+  /** Asks for the id by which services know this client. That is its first key, so it can differ from the signer's id. */
+  id(): Promise<string> {
+    return this.#clientOf(this.#signer.id);
+  }
+
+  /** Signs this key's consent to become a client of a party, which is "" in a group of one owner. It sends nothing. */
+  async consent(party: string, recovery: KeyRecovery): Promise<Consent> {
+    if (typeof party !== "string" || (recovery !== "NONE" && recovery !== "BY_PARTY")) {
+      throw new TypeError(`expected a party's name and "NONE" or "BY_PARTY", got ${party} and ${recovery}`);
+    }
+    const consent = await this.#sign("kingcobra permit 1", sized(party), sized(recovery));
+    return { key: this.#signer.id, party, recovery, consent };
+  }
+
+  /** Signs the proof with which this unused key can become the key of the client with that id. It sends nothing. */
+  async successorProof(client: string): Promise<SuccessorProof> {
+    if (!/^[0-9a-f]{64}$/i.test(client)) {
+      throw new TypeError(`expected a client's id of 64 hexadecimal digits, got ${client}`);
+    }
+    return { client, newKey: this.#signer.id, proof: await this.#sign("kingcobra successor key 1", fromHex(client)) };
+  }
+
+  /**
+   * Replaces this client's key by an unused one, and returns the client that signs with it. Store the new key first.
+   * After an error or a crash, keep both keys, and repeat the call.
+   */
+  async replaceKey(signer: Signer): Promise<Client<Paths>> {
+    const next = new Client<Paths>({ gateway: this.#address, trust: this.#trust, signer, timeoutMillis: this.#timeoutMillis });
+    try {
+      // It needs no request id, because the group refuses this key after the first success.
+      const { operation } = this.#request("clients.ReplaceKey", await next.successorProof(await this.id()));
+      const { reply, file } = await this.#order(operation);
+      this.#requireDone(reply, false, file);
+    } catch (failure) {
+      // If the answer was lost, only the new key can learn the outcome.
+      const ids = await Promise.all([next.id(), next.#clientOf(this.#signer.id)]).catch(() => undefined);
+      if (!ids || ids[0] !== ids[1]) {
+        throw failure;
+      }
+    }
+    return next;
   }
 
   /**
@@ -161,8 +226,7 @@ export class Client<Paths = unknown> {
     ...rest: Arguments<RequestOf<Requests<Paths>[Name]>>
   ): Promise<Answer<AnswerOf<Requests<Paths>[Name]>>> {
     const [request = {}, requestId] = rest;
-    const entry = entryOf(this.#trust, name);
-    const operation = named(entry, encode(this.#types[entry.type], request, entry.name));
+    const { entry, operation } = this.#request(name, request);
     const proven = await (entry.kind === "QUERY" ? this.#read(operation) : this.#execute(operation, requestId));
     const value = decode(this.#types[entry.answer], proven.reply.result);
     return { value, party: proven.party, batch: proven.batch, agreedTimeMicros: proven.agreedTimeMicros, receipt: proven.file };
@@ -210,6 +274,19 @@ export class Client<Paths = unknown> {
       from = { start: 0, after: page.position };
       await pause(outcome === "MORE" ? 0 : pollMillis, signal);
     }
+  }
+
+  #request(name: string, request: unknown) {
+    const entry = entryOf(this.#trust, name);
+    return { entry, operation: named(entry, encode(this.#types[entry.type], request, entry.name)) };
+  }
+
+  #clientOf(key: string): Promise<string> {
+    return (this as Client).call("clients.ClientOf", { key }) as Promise<string>;
+  }
+
+  async #sign(purpose: string, ...parts: Bytes[]): Promise<string> {
+    return hex(await this.#signer.sign(await sha256(sized(purpose), fromHex(this.#trust.group), ...parts)));
   }
 
   async #read(query: Operation): Promise<Proven> {

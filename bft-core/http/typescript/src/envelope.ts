@@ -4,7 +4,7 @@ import { encode, record } from "./codec.js";
 
 /** An Ed25519 key. It may stay in a vault. */
 export interface Signer {
-  /** The public key, as 64 hexadecimal digits. */
+  /** The public key, as 64 hexadecimal digits. If it has replaced another key, services know only `Client.id()`. */
   readonly id: string;
   sign(message: Bytes): Promise<Bytes>;
 }

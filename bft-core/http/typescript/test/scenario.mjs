@@ -4,8 +4,9 @@ import { Client, signerOf } from "../dist/client.js";
 
 /** The honest gateway has another origin than the page. Each path of the dishonest one is an attack. */
 export async function run({ trust, honest, dishonest, box }, report) {
-  const signer = await signerOf(await crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"]));
-  const at = gateway => new Client({ gateway, trust, signer, timeoutMillis: 120_000 });
+  const newKey = async () => signerOf(await crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"]));
+  const signer = await newKey();
+  const at = (gateway, key = signer) => new Client({ gateway, trust, signer: key, timeoutMillis: 120_000 });
   const failure = promise => promise.then(value => new Error(`no failure: ${value}`), error => error);
   const why = error => `${error.name}, ${error.reason ?? error.cause?.reason ?? (error.cause ?? error).message}`;
   const client = at(honest);
@@ -14,7 +15,10 @@ export async function run({ trust, honest, dishonest, box }, report) {
   const count = async () => (await client.call("Look", look)).count;
 
   await report(`without a permit: ${why(await failure(count()))}`);
-  await report(`permit ${signer.id}`);
+  const registrar = at(honest, await newKey());
+  const { key, consent } = await registrar.consent("acme", "NONE");
+  await report(`registrar ${key}:${consent}`);
+  await registrar.call("PermitClient", await client.consent("acme", "BY_PARTY"));
   const first = await at(`${dishonest}/pass`).answer("Put", put);
   await report(`own key: ${first.value.writer === signer.id}, party ${first.party}, count ${first.value.count}`);
   await report(`receipt ${hex(first.receipt)}`);
@@ -52,7 +56,24 @@ export async function run({ trust, honest, dishonest, box }, report) {
   }
   const resumed = client.follow(["Note"], { subject: "acme", after: own[26].position, pollMillis: 50 });
   const [last, next] = [await resumed.next(), resumed.next()];
-  await client.call("Put", put);
+  const lastId = await client.requestId();
+  await client.call("Put", put, lastId);
   const inOrder = own.every((event, index) => event.value.count === `${index + 1}`);
   await report(`events: in order ${inOrder}, resumed with ${last.value.value.count} ${(await next).value.value.count}`);
+
+  const state = async caller => {
+    const note = await caller.call("Put", put);
+    return `same id ${(await caller.id()) === signer.id && note.writer === signer.id}, count ${note.count}`;
+  };
+  const [second, third] = [await newKey(), await newKey()];
+  await report(`key of another client: ${why(await failure(registrar.replaceKey(signer)))}`);
+  await report(`replacement withheld: ${why(await failure(at(`${dishonest}/withhold-replacement`).replaceKey(second)))}`);
+  const renewed = await client.replaceKey(second);
+  await report(`replaced: ${await state(renewed)}, earlier request id ${(await renewed.call("Put", put, lastId)).count}`);
+  await report(`old key: ${why(await failure(count()))}; ${why(await failure(at(honest).replaceKey(third)))}`);
+  await report(`replacement repeated: ${await state(await at(honest).replaceKey(second))}`);
+  await report(`its answer lost: ${await state(await at(`${dishonest}/lose-replacement`, second).replaceKey(third))}`);
+  const recovered = at(honest, await newKey());
+  await registrar.call("ReplaceKey", await recovered.successorProof(signer.id));
+  await report(`lost key: ${await state(recovered)}`);
 }

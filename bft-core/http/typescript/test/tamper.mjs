@@ -44,6 +44,10 @@ const attacks = {
   cache: async body => cached ?? ifDone(await pass(body), answer => (cached = answer)),
   "lose-answer": async body => ifDone(await pass(body), answer => (lost++ < 2 ? { status: 504, body: "{}" } : answer)),
   "false-number": pass,
+  "withhold-replacement": body =>
+    body.includes("ReplaceKey") ? { status: 403, body: '{"reason":"CLIENT_NOT_PERMITTED"}' } : pass(body),
+  "lose-replacement": async body =>
+    ifDone(await pass(body), answer => (body.includes("ReplaceKey") ? { status: 504, body: "{}" } : answer)),
   redirect: () => ({ status: 307, type: "text/plain" }),
 };
 

@@ -1,4 +1,4 @@
-// A user's program. TypeScriptClientIT compiles and runs it in a new project, beside the types of a real gateway.
+// A user's program. TypeScriptClientIT compiles and runs it in a new project, beside the types of a real group.
 import { Client, type Trust, signerFromPem } from "kingcobra-client";
 import type { paths } from "./api.js";
 
@@ -14,6 +14,11 @@ console.log(party, JSON.stringify([note.text, value.count]));
 for await (const event of client.follow(["Note"], { subject: "depot" })) {
   console.log(event.name, event.value.text.toUpperCase());
   break;
+}
+
+export async function register(phone: Client<paths>) {
+  const id = await client.call("PermitClient", await phone.consent("depot", "BY_PARTY"));
+  await client.call("ReplaceKey", await phone.successorProof(id));
 }
 
 export async function mistakes() {

@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import * as cbor from "cborg";
 import { concat, fromHex, hex, sha256 } from "../dist/bytes.js";
+import { Client } from "../dist/client.js";
 import { decode, encode, record } from "../dist/codec.js";
 import { ASK_TIME, named, once, orderedRead, seal, signerFromPem } from "../dist/envelope.js";
 import { InvalidReceiptError, ReceiptCheck, pagesOf, rootOf } from "../dist/receipt.js";
@@ -49,9 +50,21 @@ test("a number of a widened field is never cut", () => {
   assert.throws(() => read(2 ** 32), /renew the trust file/);
 });
 
+const der = Buffer.from(`302e020100300506032b657004220420${vectors.seed}`, "hex").toString("base64");
+const signer = await signerFromPem(`-----BEGIN PRIVATE KEY-----\n${der}\n-----END PRIVATE KEY-----\n`);
+
+test("consents and the proof of a successor are those of the Java library", async () => {
+  const client = new Client({ gateway: "http://unused.invalid", trust, signer });
+  for (const consent of vectors.consents) {
+    assert.deepEqual(await client.consent(consent.party, consent.recovery), consent);
+  }
+  assert.deepEqual(await client.successorProof(vectors.successor.client), vectors.successor);
+  await assert.rejects(client.consent("acme"), TypeError);
+  await assert.rejects(client.consent(undefined, "NONE"), TypeError);
+  await assert.rejects(client.successorProof("00"), TypeError);
+});
+
 test("envelopes are those of the Java library", async () => {
-  const der = Buffer.from(`302e020100300506032b657004220420${vectors.seed}`, "hex").toString("base64");
-  const signer = await signerFromPem(`-----BEGIN PRIVATE KEY-----\n${der}\n-----END PRIVATE KEY-----\n`);
   for (const { name, value, requestId, instance, number, bytes } of vectors.envelopes) {
     const request = name && named(entryOf(trust, name), encode(typeOf(name), value));
     const operation = requestId ? once(request, requestId) : name ? orderedRead(request) : ASK_TIME;

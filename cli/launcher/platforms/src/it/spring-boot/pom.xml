@@ -84,7 +84,6 @@
                     </testIncludes>
                     <testExcludes>
                         <testExclude>**/*Test.java</testExclude>
-                        <testExclude>**/WalletsExampleIT.java</testExclude>
                     </testExcludes>
                 </configuration>
                 <executions>

@@ -1,7 +1,7 @@
 create table if not exists payments (
     id bigint primary key,
-    owner varchar(64) not null,
-    shop varchar(64) not null,
+    payer varchar(64) not null,
+    payee varchar(64) not null,
     cents bigint not null,
     fee bigint not null
 );

@@ -24,6 +24,7 @@ import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.Panel.Ballot;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.market.MarketService;
+import org.kingcobra.market.ReadAccess;
 
 /**
  * The state machine that takes a case from the dispute to the verdict, for the market and for every other service.
@@ -63,7 +64,7 @@ final class CaseProcedure {
         this.assumptions = rules.assumptions();
         this.court = court;
         this.fees = court.fees;
-        cases = new CaseList(service);
+        cases = new CaseList(service, new ReadAccess(rules.authority()));
         panels = new Panels(service, assumptions, court.members, cases);
         appealsIfAbsent = service.map("appeals-if-absent", Long.class, Done.class);
         service.command(Dispute.class, (dispute, call) -> open(court.trades.claim(dispute, call), call));
@@ -90,8 +91,7 @@ final class CaseProcedure {
     }
 
     /** A case that may end early. Once a majority has revealed its votes, they are counted first. */
-    private CourtCase requireUndecided(long number, Invocation call) {
-        CourtCase open = cases.get(number);
+    private static CourtCase requireUndecided(CourtCase open, Invocation call) {
         call.require(
                 open.phase() != Phase.REVEAL || open.outcome().isEmpty(),
                 CourtStatus.WRONG_PHASE,
@@ -100,9 +100,9 @@ final class CaseProcedure {
     }
 
     private CourtCase requireParty(long number, Invocation call) {
-        CourtCase open = requireUndecided(number, call);
+        CourtCase open = requireUndecided(cases.getFor(call, number), call);
         call.require(
-                List.of(open.matter().claimant(), open.matter().accused()).contains(call.client()),
+                open.matter().sides().contains(call.client()),
                 CourtStatus.NOT_YOUR_TURN,
                 CourtReason.PARTIES_ONLY.with());
         return open;
@@ -149,7 +149,7 @@ final class CaseProcedure {
     }
 
     private void decide(DecideCase order, Invocation call) {
-        CourtCase open = requireUndecided(order.caseNumber(), call);
+        CourtCase open = requireUndecided(cases.get(order.caseNumber()), call);
         Ending ending = Ending.ordered(order);
         call.require(
                 ending.outcome() != Outcome.SPLIT || cases.origin(open.number()).allowsSplit(),
@@ -195,7 +195,10 @@ final class CaseProcedure {
 
     private void sealVote(SealVote seal, Invocation call) {
         CourtCase open = cases.requireTurn(seal.caseNumber(), call, Phase.SEAL, Phase.WAITING);
-        call.require(!open.hasSealed(call.client()), CourtStatus.NOT_YOUR_TURN);
+        // A salt is lost with its key. A sealed arbiter has a turn here only in a waiting case, where any may seal
+        // late.
+        boolean hasNewKey = !call.keyOf(call.client()).equals(call.client());
+        call.require(!open.hasSealed(call.client()) || hasNewKey, CourtStatus.NOT_YOUR_TURN);
         call.require(seal.round() == open.panels().size() - 1, CourtStatus.WRONG_PHASE, CourtReason.OTHER_PANEL.with());
         vote(open, new Ballot(call.client(), Optional.of(seal.seal()), Optional.empty()), call);
     }
@@ -324,7 +327,7 @@ final class CaseProcedure {
                 Optional.of(matter.claimant()),
                 decision);
         MarketService.onAccountOf(matter.claimant(), call, () -> {
-            court.verdicts.decided(verdict, matter, court.services.asClaimant(open, call));
+            court.verdicts.decided(verdict, open, court.services.asClaimant(open, call));
             if (open.request().isPresent()) {
                 court.trades.settle(open, ending, call);
             } else {

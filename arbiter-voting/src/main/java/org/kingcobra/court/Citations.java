@@ -37,18 +37,19 @@ final class Citations {
     }
 
     private void cite(Cite cite, Invocation call) {
+        ClientId key = call.clientOf(cite.key());
         Standing standing = members.standing(call.client());
         call.require(standing != Standing.SUSPENDED, CourtStatus.SUSPENDED);
         call.require(standing == Standing.GOOD, CourtStatus.NOT_A_MEMBER, CourtReason.CITATION_NEEDS_BOND.with());
-        call.require(!cite.key().equals(call.client()), CourtStatus.CITES_ITSELF);
-        Edge edge = new Edge(call.client(), cite.key());
+        call.require(!key.equals(call.client()), CourtStatus.CITES_ITSELF);
+        Edge edge = new Edge(call.client(), key);
         citations.remove(edge);
         if (cite.rating() != 0) {
             call.require(
                     citations.withPrefix(call.client()).size() < CourtLimits.CITATIONS_PER_MEMBER,
                     CourtStatus.TOO_MANY_CITATIONS,
                     CourtReason.CITATIONS_FULL.with());
-            citations.put(edge, new StoredCitation(call.client(), cite.key(), cite.rating(), call.now()));
+            citations.put(edge, new StoredCitation(call.client(), key, cite.rating(), call.now()));
         }
     }
 }

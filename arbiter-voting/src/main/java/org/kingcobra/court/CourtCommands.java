@@ -21,6 +21,8 @@ import org.kingcobra.market.RequestId;
  * a {@link CourtStatus}. The classes in {@code org.kingcobra.court.client} automate the steps of a case for arbiters
  * and parties.
  *
+ * <p>A case and its verdict are visible to its two sides, their parties and its panels. To other clients they are unknown.
+ *
  * <p>The records are immutable and thread-safe.
  */
 @API(status = API.Status.STABLE)
@@ -348,9 +350,9 @@ public final class CourtCommands {
     public record LookUpCase(long caseNumber) implements Query<CourtCase> {}
 
     /**
-     * Asks for at most {@link CourtLimits#LISTED_CASES} open cases, oldest first: all, or those that wait for one key.
+     * Asks for at most {@link CourtLimits#LISTED_CASES} open cases, oldest first: all that the reader may see, or those that wait for one key.
      *
-     * @param awaiting the key whose turn it is; empty for all cases
+     * @param awaiting the client whose turn it is, which only it and its party may name; empty for all cases
      * @param afterNumber 0, or the number of the last case of the previous page
      */
     public record ListCases(Optional<ClientId> awaiting, long afterNumber) implements Query<List<CourtCase>> {}
@@ -391,7 +393,7 @@ public final class CourtCommands {
     public record ListConvictions(long beforeNumber) implements Query<List<Verdict>> {}
 
     /**
-     * Asks for at most {@link CourtLimits#LISTED_CASES} verdicts of cases, highest number first.
+     * Asks for at most {@link CourtLimits#LISTED_CASES} verdicts of cases that the reader may see, highest number first.
      *
      * @param beforeNumber {@link Long#MAX_VALUE}, or the number of the last verdict of the previous page
      */
@@ -413,14 +415,14 @@ public final class CourtCommands {
     public record LookUpTree() implements Query<List<ClientId>> {}
 
     /**
-     * The event that a case waits for a key. Its subject is {@link #subject} of that key.
+     * The event that a case waits for a key. Its subject is {@link #subject(ClientId)} of that key.
      *
      * @param caseNumber the {@link CourtCase#number} of an open case
      */
     public record TurnDue(long caseNumber) {}
 
     /**
-     * The event that the price of a reply has left its escrow. Its subject is {@link #subject} of the seller.
+     * The event that the price of a reply has left its escrow. Its subject is {@link #subject(ClientId)} of the seller.
      *
      * @param request the id of the purchase
      * @param price the amount that was in escrow
@@ -432,7 +434,7 @@ public final class CourtCommands {
             RequestId request, long price, boolean isPaidToSeller, long warrantyLost, long refunded) {}
 
     /**
-     * The event that a child in the reporting tree has a verdict against it. Its subject is {@link #subject} of the parent.
+     * The event that a child in the reporting tree is convicted by a proof or an alarm. Its subject is {@link #subject(ClientId)} of the parent.
      *
      * @param child the accused key
      * @param verdict the number of the verdict
@@ -450,5 +452,15 @@ public final class CourtCommands {
      */
     public static String subject(ClientId key) {
         return key.toHex();
+    }
+
+    /**
+     * The subject of the {@link Verdict} of a case. The two sides and their parties can read it.
+     *
+     * @param matter the matter of the case
+     * @return the subject to pass to {@link Client#on}, which all cases of this claimant against this accused share
+     */
+    public static String subject(Matter matter) {
+        return subject(matter.claimant()) + "-" + subject(matter.accused());
     }
 }

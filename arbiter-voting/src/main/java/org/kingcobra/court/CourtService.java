@@ -2,10 +2,11 @@ package org.kingcobra.court;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Context.StandingRegistry;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
@@ -22,6 +23,7 @@ import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.market.MarketService.MarketCourt;
+import org.kingcobra.market.ReadAccess;
 import org.kingcobra.market.TypeId;
 
 /** One replica's {@link Court}. It connects the parts of the court, and answers the direct calls of other services. */
@@ -73,35 +75,39 @@ public final class CourtService implements StandingRegistry, MarketCourt {
         forServices.action(Offence.Prove.class, verdicts::prove);
         forServices.action(
                 Offence.Observe.class,
-                (seen, call) -> scores.observe(new ScoreKey(seen.key(), seen.offence()), seen.isBad(), call));
+                (seen, call) ->
+                        scores.observe(new ScoreKey(call.clientOf(seen.key()), seen.offence()), seen.isBad(), call));
 
         service.on(DoubleSpendAttempted.class, this::onDoubleSpend);
         service.on(SensorAccused.class, this::onSensorAccused);
-        declareQueries(service);
+        declareReads(service, new ReadAccess(rules.authority()));
     }
 
     private long staked(ClientId key) {
         return warranties.staked(key);
     }
 
-    private void declareQueries(Definition service) {
+    private void declareReads(Definition service, ReadAccess access) {
+        service.event(CourtCommands.TurnDue.class, access::seesSubject);
+        service.event(CourtCommands.TradeSettled.class, access::seesSubject);
+        service.event(CourtCommands.ChildReported.class, access::seesSubject);
         service.query(LookUpRules.class, query -> settings.rules());
-        Function<ClientId, MemberRecord> chargedRecord = key -> {
+        BiFunction<ClientId, Requester, MemberRecord> chargedRecord = (key, reader) -> {
             service.spend(STEPS_PER_RECORD);
-            return record(key);
+            return access.sees(reader, key) ? record(key) : record(key).redactedFor(reader);
         };
-        service.query(LookUpMember.class, query -> chargedRecord.apply(query.key()));
+        service.query(LookUpMember.class, (query, reader) -> chargedRecord.apply(query.key(), reader));
         service.query(
                 ListSuspended.class,
-                query -> members.suspendedAfter(query.after())
+                (query, reader) -> members.suspendedAfter(query.after())
                         .limit(CourtLimits.LISTED_MEMBERS)
-                        .map(chargedRecord)
+                        .map(key -> chargedRecord.apply(key, reader))
                         .toList());
         service.query(
                 ListMembers.class,
-                query -> members.keysAfter(query.after())
+                (query, reader) -> members.keysAfter(query.after())
                         .limit(CourtLimits.LISTED_MEMBERS)
-                        .map(chargedRecord)
+                        .map(key -> chargedRecord.apply(key, reader))
                         .toList());
     }
 
@@ -149,7 +155,7 @@ public final class CourtService implements StandingRegistry, MarketCourt {
                         && call.context()
                                 .configurations()
                                 .flatMap(chain -> chain.newest().authority())
-                                .filter(held -> held.isMetBy(List.of(key)))
+                                .filter(held -> held.isMetBy(List.of(call.keyOf(key))))
                                 .isPresent());
     }
 

@@ -41,7 +41,7 @@ public enum CourtStatus {
     ACCUSES_ITSELF,
     /** The question of a dispute is blank or too long, or its evidence is too large. */
     CLAIM_MALFORMED,
-    /** No such case is open. It may have a verdict. */
+    /** No such case is open, or the client may not see it. It may have a verdict. */
     CASE_UNKNOWN,
     /** Another key has to take this step. */
     NOT_YOUR_TURN,
@@ -53,7 +53,7 @@ public enum CourtStatus {
     OFFER_NOT_VALID,
     /** The nonce or vote is not the one that was sealed. */
     SEAL_MISMATCH,
-    /** No verdict has this number, or it is no longer kept. */
+    /** No verdict has this number, it is no longer kept, or the client may not see it. */
     VERDICT_UNKNOWN,
     /** A member cannot rate its own key. */
     CITES_ITSELF,

@@ -12,6 +12,7 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
@@ -113,7 +114,7 @@ public final class Disputes<K> {
          * @throws RefusedException with {@link LedgerStatus#ESCROW_UNKNOWN} if the escrow has never existed
          */
         public void pay(Invocation call, EscrowId escrow) {
-            call.call(new LedgerQueries.EscrowsOf(escrow.issuer(), escrow.number() - 1)).stream()
+            call.call(new LedgerQueries.EscrowsOf(escrow.issuer(), escrow.number() - 1)).escrows().stream()
                     .filter(held -> held.id().equals(escrow))
                     .forEach(held -> releaseShares(call, held));
             call.call(new Money.Refund(escrow));
@@ -250,7 +251,7 @@ public final class Disputes<K> {
      * @param key identifies the disputed record, and is passed to the handler
      * @param accused the key that may concede or contest
      * @param question 1 to 512 characters. An arbiter upholds the claim if the answer is yes
-     * @param evidence at most 16 KiB, which every client can read
+     * @param evidence at most 16 KiB, which the two sides, their parties and the panel can read
      * @return the number of the case, which the parties need for their steps
      * @throws RefusedException with {@link CourtStatus#ALREADY_DISPUTED},
      *     {@link CourtStatus#ACCUSES_ITSELF}, {@link CourtStatus#CLAIM_MALFORMED} or {@link CourtStatus#COURT_FULL}, or
@@ -261,6 +262,7 @@ public final class Disputes<K> {
         caseOf(key).ifPresent(number -> {
             throw new RefusedException(CourtStatus.ALREADY_DISPUTED, CourtReason.CASE_OPEN.with(number));
         });
+        Ledger.requireKnown(accused, call); // A verdict may pay it.
         long number = call.call(new Offence.Ask(offence, accused, question, evidence, responseTime, allowsSplit));
         keysByCase.put(number, key);
         return number;

@@ -1,6 +1,7 @@
 package org.kingcobra.court;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
@@ -40,5 +41,9 @@ public record Matter(
      */
     public String evidenceText() {
         return request.toStringUtf8();
+    }
+
+    List<ClientId> sides() {
+        return List.of(claimant, accused);
     }
 }

@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.advice.Qos;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.market.TypeId;
 
 /**
- * The court's record of one client key.
+ * The court's record of one client. It is public, except for the victims that it names and the scores of a client that is no member.
  *
  * <p>The record separates <i>availability</i> (quality of service) from <i>integrity</i> (misbehavior scores and
  * sentences). A member that is slow or offline loses only availability.
@@ -33,6 +34,39 @@ public record MemberRecord(
         Integrity integrity,
         TrackRecord track,
         List<Note> notes) {
+
+    /** The record without the names of victims, and without the scores of a client that is no member. */
+    MemberRecord redactedFor(Requester reader) {
+        Optional<Sentence> sentence = integrity.sentence.map(full -> new Sentence(
+                full.verdict,
+                full.offence,
+                full.evidenceClass,
+                full.victim.filter(reader::mayView),
+                full.until,
+                full.forfeit,
+                full.claimable));
+        List<Score> scores = integrity.scores.stream()
+                .filter(full -> !name.isEmpty())
+                .map(full ->
+                        new Score(full.offence, full.type, full.victim.filter(reader::mayView), full.test, full.points))
+                .toList();
+        List<Note> remarks = notes.stream()
+                .map(full -> full.kind.equals(Note.DECLINES)
+                        ? new Note(full.kind, full.type, full.at, CourtReason.DETAILS_WITHHELD.with())
+                        : full)
+                .toList();
+        return new MemberRecord(
+                key,
+                name,
+                standing,
+                bond,
+                staked,
+                leavesAt,
+                availability,
+                new Integrity(sentence, scores),
+                track,
+                remarks);
+    }
     /**
      * How well a member responds.
      *

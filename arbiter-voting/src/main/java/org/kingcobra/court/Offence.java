@@ -107,7 +107,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
         return call.call(new Ask(name, key, question, evidence, Duration.ZERO, /* allowsSplit= */ false));
     }
 
-    /** The loss that a proven offence has caused its victim, in the ledger's unit of value. */
+    /** The loss that a proven offence has caused its victim, in the ledger's unit of value. A victim that the group does not know gets nothing. */
     public record Damage(ClientId victim, long amount) {
         /**
          * Checks the values.

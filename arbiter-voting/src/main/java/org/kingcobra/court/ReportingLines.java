@@ -15,7 +15,7 @@ import org.kingcobra.court.CourtCommands.LookUpTree;
 import org.kingcobra.market.MarketService;
 
 /**
- * Arranges the members in a {@link ReportingTree}, in which each parent is notified of alarms and verdicts about its
+ * Arranges the members in a {@link ReportingTree}, in which each parent is notified of alarms and proofs about its
  * children. The tree is reorganized after each day with activity.
  */
 final class ReportingLines {
@@ -42,7 +42,6 @@ final class ReportingLines {
         isScheduled = service.cell("tree-scheduled", Boolean.class, false);
         service.query(LookUpTree.class, query -> ranking.get().keys);
         service.timer(Reorganisation.class, (due, call) -> reorganise(call));
-        service.event(ChildReported.class);
         service.on(Members.MembershipChanged.class, this::changed);
         service.on(MarketService.RequestEnded.class, (end, call) -> schedule(call));
         service.on(Verdict.class, this::report);
@@ -90,7 +89,7 @@ final class ReportingLines {
         List<ClientId> keys = ranking.get().keys;
         service.spend(keys.size());
         int position = keys.indexOf(verdict.accused());
-        if (position > 0) {
+        if (position > 0 && verdict.outcome().isEmpty()) { // The verdict of a case is private.
             call.publish(
                     CourtCommands.subject(keys.get(ReportingTree.parent(position))),
                     new ChildReported(verdict.accused(), verdict.number(), verdict.offence(), verdict.evidenceClass()));

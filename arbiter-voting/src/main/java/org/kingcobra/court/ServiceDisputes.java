@@ -42,8 +42,9 @@ final class ServiceDisputes {
     }
 
     Claim claim(Offence.Ask ask, Invocation call) {
+        ClientId accused = call.clientOf(ask.accused());
         call.require(call.nowMicros() > 0, CourtStatus.AGREED_TIME_UNKNOWN);
-        call.require(!ask.accused().equals(call.client()), CourtStatus.ACCUSES_ITSELF);
+        call.require(!accused.equals(call.client()), CourtStatus.ACCUSES_ITSELF);
         call.require(
                 !ask.question().isBlank()
                         && ask.question().length() <= CourtLimits.TEXT_CHARACTERS
@@ -54,7 +55,7 @@ final class ServiceDisputes {
         Matter matter = new Matter(
                 ask.offence(),
                 call.client(),
-                ask.accused(),
+                accused,
                 ask.question(),
                 Optional.empty(),
                 ask.evidence(),

@@ -18,7 +18,10 @@ import org.kingcobra.market.RequestId;
 /**
  * The court's final decision about one client key, together with the evidence.
  *
- * <p>Each verdict is published as an event to clients and services, and never changes. Some of its texts and bytes come
+ * <p>Each verdict is published as an event, and never changes. The verdict of a case is private, and has the subject
+ * {@link CourtCommands#subject(Matter)}. A conviction is public without a subject, but lacks its victim and the contents of a proof.
+ * Services receive those, and the clients concerned can look them up.
+ * Some of its texts and bytes come
  * from untrusted clients, so escape them before you display them.
  *
  * @param number identifies the verdict, and its case if it had one

@@ -62,9 +62,13 @@ public final class MarketClient {
         return client.submit(order);
     }
 
-    /** Subscribes to every new request of a type, for any provider. See {@link Client#subscribe}. */
+    /** Subscribes to the new requests of a type that this client is to answer. See {@link Client#subscribe}. */
     public Client.Subscription onRequests(TypeId type, Consumer<ServiceRequest> listener) {
-        return client.on(RequestOpened.class, MarketEvents.subject(type), event -> listener.accept(event.request()));
+        return client.on(RequestOpened.class, MarketEvents.subject(id()), event -> {
+            if (event.request().terms().type().equals(type)) {
+                listener.accept(event.request());
+            }
+        });
     }
 
     /** Subscribes to the end of each of this client's requests, with or without a reply. */

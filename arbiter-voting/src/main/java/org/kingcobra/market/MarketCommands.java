@@ -186,10 +186,10 @@ public final class MarketCommands {
         }
     }
 
-    /** Asks for a request that is open or still remembered. */
+    /** Asks for a request that is open or still remembered. It is unknown to all but its buyer, its provider and their parties. */
     public record LookUpRequest(RequestId request) implements Query<ServiceRequest> {}
 
-    /** Asks for the oldest {@link MarketLimits#LISTED_REQUESTS} requests of a type that wait for a provider's reply. */
+    /** Asks for the oldest {@link MarketLimits#LISTED_REQUESTS} requests of a type that wait for a provider's reply. Only it and its party may ask. */
     public record ListOpenRequests(TypeId type, ClientId provider) implements Query<List<RequestId>> {}
 
     /** Creates a topic that the client owns. */

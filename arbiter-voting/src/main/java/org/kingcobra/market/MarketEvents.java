@@ -5,19 +5,15 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 
-/** The events that the market publishes to clients. */
+/** The events that the market publishes. An event whose subject is a client is private to that client and its party. */
 public final class MarketEvents {
     private MarketEvents() {}
 
-    /** A buyer has published a request. The subject is its type. */
+    /** A buyer has published a request. The subject is its provider. */
     public record RequestOpened(ServiceRequest request) {}
 
     /** A request has ended, with or without a reply. The subject is its buyer. */
     public record RequestClosed(ServiceRequest request) {}
-
-    static String subject(TypeId type) {
-        return Integer.toString(type.number());
-    }
 
     static String subject(ClientId client) {
         return client.toHex();

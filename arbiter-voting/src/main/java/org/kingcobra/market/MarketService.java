@@ -46,7 +46,8 @@ public final class MarketService {
                 MarketStatus.MARKET_FULL,
                 MarketStatus.PAYMENT_NOT_HELD);
         registry = new OfferCatalog(service);
-        book = new RequestStore(service);
+        ReadAccess access = new ReadAccess(suggestionAuthority);
+        book = new RequestStore(service, access);
         router = new SellerSelector(service, book, registry);
         payments = new Payments(service);
         var unusedRequests = new RequestLifecycle(service, book, registry, router, payments);
@@ -55,14 +56,16 @@ public final class MarketService {
         var unusedTopics = new Topics(service);
         var unusedQueues = new Queues(service);
         var unusedSuggestions = new Suggestions(service, service.setting("authority", suggestionAuthority));
-        service.event(Removal.class);
+        service.event(Removal.class, access::seesSubject);
+        service.event(MarketEvents.RequestOpened.class, access::seesSubject);
+        service.event(MarketEvents.RequestClosed.class, access::seesSubject);
         service.on(JointTransaction.Committed.class, (trade, call) -> admit(trade.transaction(), call));
     }
 
     /**
      * Returns the mount of a market. All replicas of a group need the same authority.
      *
-     * @param suggestionAuthority the client that accepts and declines suggestions
+     * @param suggestionAuthority the client that accepts and declines suggestions. It can read all trades, unless it belongs to a party
      */
     public static Mount mount(ClientId suggestionAuthority) {
         return Services.mount(TAG, NAME, service -> new MarketService(service, suggestionAuthority));
@@ -70,7 +73,7 @@ public final class MarketService {
 
     /** A joint transaction is a trade, so a suspended client may neither send nor sign one. */
     private static void admit(JointTransaction trade, Invocation call) {
-        Stream.concat(Stream.of(call.client()), trade.signers().stream())
+        Stream.concat(Stream.of(call.client()), trade.signers().stream().map(call::clientOf))
                 .filter(party -> call.standing(party) == Standing.SUSPENDED)
                 .findFirst()
                 .ifPresent(party -> {

@@ -61,12 +61,10 @@ final class RequestLifecycle {
         service.command(DeclineRequest.class, this::decline);
         service.command(Buy.class, this::buy);
         service.command(Deliver.class, this::deliver);
-        service.query(LookUpTrade.class, query -> Trade.of(book.require(query.request())));
-        service.query(LookUpRequest.class, query -> book.require(query.request()));
-        service.query(ListOpenRequests.class, query -> book.openAt(query.provider(), query.type()));
+        service.query(LookUpTrade.class, (query, reader) -> Trade.of(book.require(query.request(), reader)));
+        service.query(LookUpRequest.class, (query, reader) -> book.require(query.request(), reader));
+        service.query(ListOpenRequests.class, (query, reader) -> book.openAt(query.provider(), query.type(), reader));
         service.timer(RequestDeadline.class, (deadline, call) -> expire(deadline.request(), call));
-        service.event(RequestOpened.class);
-        service.event(RequestClosed.class);
     }
 
     private ServiceRequest publish(PurchaseOrder order, Invocation call) {
@@ -101,7 +99,7 @@ final class RequestLifecycle {
     }
 
     private Trade deliver(Deliver goods, Invocation call) {
-        long price = book.require(goods.request()).terms().price();
+        long price = book.require(goods.request(), call).terms().price();
         return Trade.of(reply(new ReplyToRequest(goods.request(), price, ByteString.copyFromUtf8(goods.text())), call));
     }
 
@@ -141,7 +139,7 @@ final class RequestLifecycle {
 
     private void announce(ServiceRequest request, ServiceOffer offer, Invocation call) {
         registry.use(offer, call);
-        call.publish(MarketEvents.subject(offer.type()), new RequestOpened(request));
+        call.publish(MarketEvents.subject(offer.provider()), new RequestOpened(request));
     }
 
     /**
@@ -217,7 +215,7 @@ final class RequestLifecycle {
 
     /** The buyer may end an overdue request, so that a backlog of timers cannot keep its money locked. */
     private ServiceRequest decline(DeclineRequest decline, Invocation call) {
-        ServiceRequest found = book.require(decline.request());
+        ServiceRequest found = book.require(decline.request(), call);
         if (found.buyer().equals(call.client())
                 && found.isOpen()
                 && found.terms().deadlineMicros() <= call.nowMicros()) {
@@ -231,7 +229,7 @@ final class RequestLifecycle {
 
     /** Refuses unless the client may still reply. An overdue request stays open until its timer has had its turn. */
     private ServiceRequest awaitingReply(RequestId id, Invocation call) {
-        ServiceRequest request = book.require(id);
+        ServiceRequest request = book.require(id, call);
         call.require(request.provider().equals(call.client()), MarketStatus.NOT_THE_PROVIDER);
         call.require(request.isOpen() || request.state() == RequestState.EXPIRED, MarketStatus.ALREADY_REPLIED);
         call.require(

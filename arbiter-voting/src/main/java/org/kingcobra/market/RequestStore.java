@@ -6,6 +6,9 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
@@ -36,6 +39,7 @@ final class RequestStore {
     private record RetentionEnd(RequestId request) {}
 
     private final Definition service;
+    private final ReadAccess access;
     private final ServiceMap<RequestId, StoredRequest> requests;
 
     /** An order pays for its goods in advance, so that replies cannot take an account beyond its quota. */
@@ -53,7 +57,8 @@ final class RequestStore {
      */
     private final ServiceMap<Integer, MessageId> floors;
 
-    RequestStore(Definition service) {
+    RequestStore(Definition service, ReadAccess access) {
+        this.access = access;
         this.service = service;
         requests = service.map("requests", RequestId.class, StoredRequest.class);
         reserved = service.map("room-for-goods", RequestId.class, ByteString.class);
@@ -69,8 +74,10 @@ final class RequestStore {
         return requests.get(id).map(this::current);
     }
 
-    ServiceRequest require(RequestId id) {
-        return current(requests.require(id, MarketStatus.REQUEST_UNKNOWN));
+    /** An id names its buyer, so other clients must not learn that the request exists. */
+    ServiceRequest require(RequestId id, Requester reader) {
+        return get(id).filter(request -> access.sees(reader, request.buyer()) || reader.mayView(request.provider()))
+                .orElseThrow(() -> new RefusedException(MarketStatus.REQUEST_UNKNOWN));
     }
 
     /** The deadline of an open request is that of its timer, which each outage postpones. */
@@ -85,7 +92,8 @@ final class RequestStore {
         return openOfProviders.usedBy(provider);
     }
 
-    List<RequestId> openAt(ClientId provider, TypeId type) {
+    List<RequestId> openAt(ClientId provider, TypeId type, Requester reader) {
+        RefusedException.unless(access.sees(reader, provider), CoreStatus.NOT_A_READER);
         return openByProvider
                 .withPrefix(provider, type)
                 .keys()

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.ChildReported;
 import org.kingcobra.court.CourtCommands.Cite;
@@ -50,7 +51,7 @@ import org.kingcobra.market.TypeTerms;
 class AdviceTest {
     private static final TypeId APPRAISED = new TypeId(2);
 
-    private final CourtFixture court = withRoll(0, 0);
+    private final CourtFixture court = withRoll(0, 0, Services.mount("police", PartyMarket::declareConvict));
     private final Party buyer = court.party("buyer", 500);
 
     @Test
@@ -96,7 +97,9 @@ class AdviceTest {
         court.enrolHonest(0);
         long number = court.party("buyer", 100).dispute(buyer.buy(idle, POOR));
         idle.client.call(new Concede(number));
-        assertEquals(List.of(new ChildReported(idle.key, number, Matter.POOR_GOODS, EvidenceClass.TESTIMONY)), heard);
+        assertEquals(List.of(), heard, "a case is private");
+        buyer.client.call(new PartyMarket.Convict(idle.key, buyer.key));
+        assertEquals(List.of(new ChildReported(idle.key, number + 1, "theft", EvidenceClass.PROOF)), heard);
     }
 
     @Test
@@ -166,7 +169,7 @@ class AdviceTest {
                         sellers,
                         seller ->
                                 seller.record().notes().stream().map(Note::kind).toList()));
-        assertEquals(List.of(), court.verdicts);
+        assertEquals(List.of(), court.verdicts());
     }
 
     @Test

@@ -20,9 +20,11 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.LookUpCase;
@@ -73,7 +75,7 @@ final class CourtFixture {
 
     final ServiceHarness harness;
     final Client authority;
-    final List<Verdict> verdicts = new ArrayList<>();
+    private final List<Verdict> convictions = new ArrayList<>();
 
     /** The programs that run, by key. A test removes one to take it down. */
     final Map<ClientId, Supplier<CompletableFuture<Integer>>> programs = new TreeMap<>();
@@ -100,7 +102,7 @@ final class CourtFixture {
                 .toArray(Mount[]::new));
         authority = harness.client("authority");
         harness.advanceTo(START_MICROS);
-        authority.on(Verdict.class, verdicts::add);
+        authority.on(Verdict.class, heard -> convictions.add(verdict(heard.number())));
         for (int i = 0; i < judges.size(); i++) {
             startArbiter(i, judges.get(i));
         }
@@ -280,7 +282,16 @@ final class CourtFixture {
     }
 
     List<Verdict> convictions() {
-        return verdicts.stream().filter(verdict -> verdict.outcome().isEmpty()).toList();
+        return List.copyOf(convictions);
+    }
+
+    /** The published verdicts of all subjects. */
+    List<Verdict> verdicts() {
+        return harness.events().stream()
+                .filter(event -> event.topic().startsWith(NamedRequest.topic(Verdict.class, "")))
+                .map(event ->
+                        RecordCodec.of(Verdict.class).tryDecode(event.payload()).orElseThrow())
+                .toList();
     }
 
     Verdict onlyConviction() {

@@ -56,7 +56,7 @@ class FramingTest {
         IntStream.range(0, TRADES)
                 .forEach(trade -> assertEquals(95, court.ledger().balance(key("rival " + trade))));
         assertEquals(1_000 + PRICE * TRADES, court.ledger().balance(key("seller")));
-        long appeals = court.verdicts.stream()
+        long appeals = court.verdicts().stream()
                 .filter(verdict -> verdict.ground() instanceof Verdict.Decision decision
                         && decision.panels().size() == 2)
                 .count();

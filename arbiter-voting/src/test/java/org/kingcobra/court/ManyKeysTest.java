@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.model.Identity;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.Dismiss;
@@ -137,7 +136,7 @@ class ManyKeysTest {
             accused.call(new Concede(number));
             market.harness.advance(Duration.ofSeconds(1));
         }
-        List<Verdict> kept = buyer.call(new CourtCommands.ListDecisions(Long.MAX_VALUE));
+        List<Verdict> kept = accused.call(new CourtCommands.ListDecisions(Long.MAX_VALUE));
         assertEquals(List.of(4, honest), List.of(kept.size(), kept.get(3).number()));
     }
 
@@ -160,17 +159,11 @@ class ManyKeysTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, true, false", "1, true, true", "5, false, true"})
-    void arbiterOfALitigantsPartyIsSkippedOnlyIfItHasConsentedAndTwoOthersRemain(
-            int others, boolean hasConsented, boolean sits) {
+    @CsvSource({"2, false", "1, true"})
+    void arbiterOfALitigantsPartyIsSkippedIfTwoOthersRemain(int others, boolean sits) {
         Client authority = market.client("judge");
         Client accused = market.client("sam");
-        Identity arbiter = CourtFixture.identity("arbiter");
-        if (hasConsented) {
-            new GroupAuthority(accused).permit(arbiter);
-        } else {
-            new GroupAuthority(accused).permit(arbiter.id());
-        }
+        Client arbiter = market.client("sam 1");
         authority.call(new Enrol(arbiter.id()));
         PartyMarket.ARBITERS.stream().skip(others).forEach(name -> authority.call(new Dismiss(CourtFixture.key(name))));
         assertEquals(sits, panelAgainst(accused).ballot(arbiter.id()).isPresent());

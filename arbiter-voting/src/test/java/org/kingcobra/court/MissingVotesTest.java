@@ -214,7 +214,7 @@ class MissingVotesTest {
                 .toList();
         numbers.subList(1, 4).forEach(number -> seller.client.call(new Contest(number)));
         Arbiter busy = program(roll.get(0), matter -> {
-            assertEquals(List.of(), buyer.client.call(new ListDueReveals(roll.get(0), 0)));
+            assertEquals(List.of(), court.authority.call(new ListDueReveals(roll.get(0), 0)));
             court.pass(RESPONSE);
             return Vote.UPHOLD;
         });
@@ -222,7 +222,7 @@ class MissingVotesTest {
         busy.step().join();
         assertEquals(
                 Stream.of(1, 0, 2, 3).map(numbers::get).toList(),
-                court.verdicts.stream().map(Verdict::number).toList());
+                court.verdicts().stream().map(Verdict::number).toList());
     }
 
     @Test

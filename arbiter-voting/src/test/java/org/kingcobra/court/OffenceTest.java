@@ -71,7 +71,7 @@ class OffenceTest {
         assertEquals(
                 "Statistical alarm for littering: 6 of the last 6 observations were bad. An honest key raises such an alarm at most once in 2^20 observations."
                         + " The premise is that an observation of an honest key is bad with a probability of at most 2.2 %, given any history.",
-                court.verdicts.get(0).explanation());
+                court.verdicts().get(0).explanation());
         suspect.client.call(new Leave());
         court.pass(Duration.ofDays(1));
         assertEquals(

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -33,6 +35,9 @@ final class PartyMarket {
     /** Opens a service's dispute, and returns the number of its case. */
     record Accuse(ClientId accused, String evidence) implements Command<Long> {}
 
+    /** Convicts a client by a proof. */
+    record Convict(ClientId offender, ClientId victim) implements Command<Done> {}
+
     private record Probe(StorageBudget storage) {}
 
     PartyMarket() {
@@ -55,6 +60,7 @@ final class PartyMarket {
                                             accuse.accused,
                                             "Is this litter?",
                                             ByteString.copyFromUtf8(accuse.evidence)));
+                    declareConvict(service);
                     return new Probe(service.space().journal().storage());
                 }));
         storage = harness.service(Probe.class).storage;
@@ -63,10 +69,24 @@ final class PartyMarket {
         ARBITERS.forEach(this::client);
     }
 
+    static Done declareConvict(Definition service) {
+        service.action(
+                Convict.class,
+                (convict, call) -> Offence.named("theft")
+                        .prove(
+                                call,
+                                convict.offender,
+                                "secret",
+                                ByteString.copyFromUtf8("secret"),
+                                new Offence.Damage(convict.victim, 1)));
+        return Done.DONE;
+    }
+
     Client client(String name) {
         return clients.computeIfAbsent(name, unused -> {
             if (name.contains(" ")) {
-                new GroupAuthority(harness.client(name.substring(0, name.indexOf(' ')))).permit(CourtFixture.key(name));
+                new GroupAuthority(harness.client(name.substring(0, name.indexOf(' '))))
+                        .permit(CourtFixture.identity(name));
             }
             return harness.client(name);
         });

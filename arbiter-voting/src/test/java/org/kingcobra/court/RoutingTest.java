@@ -60,7 +60,7 @@ class RoutingTest {
     }
 
     private Trade now(RequestId request) {
-        return buyer.client.call(new LookUpTrade(request));
+        return court.authority.call(new LookUpTrade(request));
     }
 
     private RequestId declined(Party customer, Buy order) {
@@ -75,7 +75,7 @@ class RoutingTest {
         new MarketClient(buyer.client).onReplies(ended::add);
         RequestId request = declined(buyer, ORDER);
 
-        assertRefused(MarketStatus.NOT_THE_PROVIDER, cheap.client, new Deliver(request, "late"));
+        assertRefused(MarketStatus.REQUEST_UNKNOWN, cheap.client, new Deliver(request, "late"));
         dear.client.call(new Deliver(request, "good"));
         court.pass(WINDOW);
         assertEquals(new Trade(request, RequestState.REPLIED, dear.key, 30, Optional.of("good")), now(request));

@@ -20,12 +20,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -129,7 +131,9 @@ class SentenceTest {
         assertEquals(
                 "",
                 DoubleSpend.decode(proof.evidence())
-                        .match(spent -> spent.reasonAgainst(ServiceHarness.groupId()), reason -> reason));
+                        .match(
+                                spent -> spent.reasonAgainst(ServiceHarness.groupId(), spent.accused()),
+                                reason -> reason));
 
         Party second = court.party("second victim", 0);
         redeem(second, promiseAndSpend(eve, 20, second));
@@ -140,6 +144,23 @@ class SentenceTest {
         assertEquals(
                 List.of(Standing.UNBONDED, "", 0L),
                 List.of(eve.record().standing(), eve.record().name(), eve.balance()));
+    }
+
+    @Test
+    void onlyTheCurrentKeyCanConvictItsClient() {
+        PaymentSlip ofOldKey = promiseAndSpend(eve, 20, victim);
+        Identity newKey = CourtFixture.identity("new key");
+        eve.client.call(ClientRequests.ReplaceKey.signedBy(newKey, ServiceHarness.groupId(), eve.key));
+        assertFalse(new MacClient(victim.client).redeem(ofOldKey).join().isDone());
+        assertEquals(List.of(), court.convictions());
+
+        redeem(victim, PaymentSlip.sign(ServiceHarness.groupId(), newKey, ofOldKey.spend(), Long.MAX_VALUE));
+        Verdict verdict = court.onlyConviction();
+        assertEquals(eve.key, verdict.accused());
+        assertEquals(
+                newKey.id().toHex(),
+                DoubleSpend.decode(((Verdict.Proof) verdict.ground()).evidence())
+                        .match(proof -> proof.slip().signer().toHex(), reason -> reason));
     }
 
     @Test

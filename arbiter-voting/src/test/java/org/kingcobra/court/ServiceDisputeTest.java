@@ -19,14 +19,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCase.Phase;
 import org.kingcobra.court.CourtCommands.AcceptSplit;
 import org.kingcobra.court.CourtCommands.Appeal;
@@ -45,6 +48,7 @@ import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 
 /** A user's service holds a price in escrow, and lets the court decide who gets it. Neither party is a member. */
@@ -55,6 +59,8 @@ class ServiceDisputeTest {
 
     record Complain(String shipment, ClientId carrier, String question, String evidence, boolean isSlow)
             implements Command<Long> {}
+
+    record Accuse(ClientId carrier) implements Command<Long> {}
 
     record Freeze(boolean isFrozen) implements Command<Done> {}
 
@@ -81,6 +87,7 @@ class ServiceDisputeTest {
             Disputes<String> quick = Disputes.declare(service, OFFENCE, String.class, settle);
             Disputes<String> slow = Disputes.declare(service, "lost goods", String.class, WEEKS, settle, divide);
             service.event(Settled.class);
+            service.command(Accuse.class, (claim, call) -> slow.open(call, "truck 8", claim.carrier, "Lost?", ""));
             service.action(Freeze.class, (freeze, call) -> frozen.set(freeze.isFrozen));
             service.command(Complain.class, (claim, call) -> {
                 Disputes<String> claims = claim.isSlow ? slow : quick;
@@ -142,6 +149,13 @@ class ServiceDisputeTest {
         assertEquals(List.of(new Settled("truck 7", outcome, shipper.key)), settled);
         assertEquals(List.of(ofShipper, ofCarrier), List.of(shipper.balance(), carrier.balance()));
         assertEquals(List.of(), carrier.record().integrity().scores());
+    }
+
+    @Test
+    void noDisputeOpensAgainstAnIdThatASplitCouldNotPay() {
+        Identity later = ServiceHarness.identity("later key");
+        carrier.client.call(ClientRequests.ReplaceKey.signedBy(later, carrier.client.groupId(), carrier.key));
+        assertRefused(LedgerStatus.PAYEE_UNKNOWN, shipper.client, new Accuse(later.id()));
     }
 
     @Test

@@ -7,8 +7,10 @@ import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.PRICE;
 
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
@@ -58,12 +60,16 @@ class StrainedLedgerTest {
     /** Old payments make room for new accounts, so each client opens accounts until it is refused. */
     private void exhaustQuotas(Client... clients) {
         market.mint(mint.id(), 1);
+        Iterator<ClientId> payees = IntStream.range(0, 100)
+                .mapToObj(i -> market.client("eve " + i).id())
+                .toList()
+                .iterator();
         market.storage.limitTo(1);
         for (Client client : clients) {
             RefusedException refusal = assertThrows(RefusedException.class, () -> {
-                for (int i = 0; i < 100; i++) {
+                while (payees.hasNext()) {
                     market.mint(client.id(), 1);
-                    client.call(new Money.Pay(CourtFixture.key(client.id() + " pays " + i), 1));
+                    client.call(new Money.Pay(payees.next(), 1));
                 }
             });
             assertTrue(refusal.is(CoreStatus.STORAGE_QUOTA_EXHAUSTED), refusal::toString);
@@ -132,5 +138,14 @@ class StrainedLedgerTest {
         market.harness.advance(CourtRules.NOTICE.plusDays(1));
 
         assertEquals(100, ledger.balance(seller.id()));
+    }
+
+    @Test
+    void unknownVictimLeavesNoUnpayableDebt() {
+        market.mint(seller.id(), 100);
+        seller.call(new Join("sam"));
+        buyer.call(new PartyMarket.Convict(seller.id(), CourtFixture.key("mistyped")));
+        market.harness.advance(Duration.ofDays(60));
+        assertEquals(0, market.harness.service(CourtService.class).liabilities());
     }
 }

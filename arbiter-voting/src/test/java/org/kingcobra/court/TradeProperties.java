@@ -22,6 +22,7 @@ import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -47,6 +48,7 @@ import org.kingcobra.market.MarketCommands.Deliver;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
 import org.kingcobra.market.MarketCommands.Trade;
 import org.kingcobra.market.MarketCommands.WithdrawOffer;
+import org.kingcobra.market.MarketEvents;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketService;
 import org.kingcobra.market.OrderTerms;
@@ -140,22 +142,30 @@ class TradeProperties {
                 model.add(trader.id(), 500);
                 trader.call(new Join("member"));
                 new MarketClient(trader).onReplies(model::closed);
+                listenAsSeller(trader);
             }
             for (int number = 1; number <= GIFTS.number(); number++) {
                 TypeId type = new TypeId(number);
                 TypeTerms terms = number % 2 == 1 ? DISPUTABLE : TypeTerms.NONE;
                 group.client("eve").call(new DefineType(type, "goods", Optional.empty(), terms));
                 seen.put(type, terms);
-                new MarketClient(ann)
-                        .onRequests(type, request -> model.deals.put(request.id(), new TradeModel.Deal(request)));
             }
             bob.call(new RegisterOffer(SHOP, "goods", 10, 0, Optional.empty()));
             bob.call(new RegisterOffer(GIFTS, "goods", 0, 0, Optional.empty()));
-            ann.on(Verdict.class, verdict -> {
-                if (verdict.ground() instanceof Verdict.Decision decision) {
-                    model.decided(verdict.number(), decision);
-                }
-            });
+        }
+
+        private void listenAsSeller(Client seller) {
+            String own = CourtCommands.subject(seller.id());
+            seller.on(
+                    MarketEvents.RequestOpened.class,
+                    own,
+                    opened -> model.deals.put(opened.request().id(), new TradeModel.Deal(opened.request())));
+            for (Client buyer : Iterables.concat(actors.values(), List.of(ann, bob))) {
+                seller.on(
+                        Verdict.class,
+                        CourtCommands.subject(buyer.id()) + "-" + own,
+                        verdict -> model.decided(verdict.number(), (Verdict.Decision) verdict.ground()));
+            }
         }
 
         void take(Kind kind, Random random) {
@@ -194,7 +204,10 @@ class TradeProperties {
                     }
                 }
                 case CONCEDE, CONTEST, REVEAL, APPEAL, VOTE -> {
-                    List<CourtCase> cases = ann.call(new ListCases(Optional.empty(), 0));
+                    ListCases all = new ListCases(Optional.empty(), 0);
+                    List<CourtCase> cases = NamedRequest.answer(
+                                    all, group.harness.read(NamedRequest.TAG, NamedRequest.payloadOf(all)))
+                            .orThrow();
                     if (!cases.isEmpty()) {
                         onCase(kind, pick(random, cases), random);
                     }

@@ -191,7 +191,7 @@ class RequestStatusTest {
     void onlyTheProviderReplies() {
         ServiceRequest open = bench.published(1);
         bench.refused(
-                MarketStatus.NOT_THE_PROVIDER,
+                MarketStatus.REQUEST_UNKNOWN,
                 () -> bench.client(SIMON).submit(new ReplyToRequest(open.id(), 99, bytes("cut"))));
         bench.refused(
                 MarketStatus.NOT_THE_PROVIDER,

@@ -13,6 +13,7 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
@@ -51,11 +52,47 @@ import org.kingcobra.bft.schema.RecordCodec;
 @API(status = API.Status.STABLE)
 public interface Client extends AutoCloseable {
     /**
-     * Returns the id by which services recognize this client.
+     * Returns the id by which services know this client. It stays the same when the client's key is replaced.
      *
-     * @return the public key of the client's identity
+     * <p>The client learns its id from the group, so this method may wait as {@link #awaitConnected} does. Once a client
+     * has connected, it knows its id during an outage and after {@link #close}.
+     *
+     * @return the client's first public key
+     * @throws ClientException if the client has never connected, and cannot connect now
      */
     ClientId id();
+
+    /**
+     * Returns the public key with which this client signs. It never blocks.
+     *
+     * @return the public key of the client's identity, which equals {@link #id} unless it has replaced another key
+     */
+    default ClientId key() {
+        return id();
+    }
+
+    /**
+     * Returns a client that calls as another user, over the connections of this client. It has no sockets or threads of
+     * its own, so a web application (a <i>portal</i>) can create one for each HTTP request.
+     *
+     * <pre>{@code
+     * client.as(identity).call(new Buy("Hamlet", 2));
+     * }</pre>
+     *
+     * <p>The user signs each request, and services see only the user. This client's party pays for the work. The group
+     * must permit both keys, and refuses other users with {@link CoreStatus#CLIENT_NOT_PERMITTED}.
+     *
+     * <p>Even an asynchronous call waits for the first connection and for the signature. {@link #id} costs a query.
+     * Subscriptions and the commands of {@code AuthorityCommands} throw {@link UnsupportedOperationException}. Read a
+     * user's events with an {@code EventFollower}.
+     *
+     * @param user the identity that signs each request
+     * @return a client that works until this one closes; closing it has no effect
+     * @throws UnsupportedOperationException if this implementation serves one key only
+     */
+    default Client as(Identity user) {
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " cannot call as another user");
+    }
 
     /**
      * Blocks until a quorum of replicas has responded for the first time. Use this method to fail fast at startup. It

@@ -17,10 +17,12 @@ public final class ClientNotPermittedException extends ClientException {
      */
     @API(status = API.Status.INTERNAL)
     public ClientNotPermittedException(ClientId key, boolean isSuspended) {
-        super(CoreStatus.CLIENT_NOT_PERMITTED
-                + (isSuspended
-                        ? ": this key's party is suspended. Ask the other parties for 'kingcobra govern suspend --lift'"
-                        : ": the group does not serve this key. Ask its authority for 'kingcobra govern permit "
-                                + key.toHex() + "'"));
+        super(
+                CoreStatus.CLIENT_NOT_PERMITTED
+                        + (isSuspended
+                                ? ": this key's party is suspended. Ask the other parties for 'kingcobra govern suspend --lift'"
+                                : ": the group does not serve this key, " + key.abbreviated()
+                                        + ". If it was replaced, use the new one."
+                                        + " Otherwise sign a consent, and ask a party or the authority for 'kingcobra govern permit'"));
     }
 }

@@ -1,7 +1,9 @@
 package org.kingcobra.bft;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -9,7 +11,6 @@ import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -103,15 +104,46 @@ public interface Context {
         return Optional.empty();
     }
 
-    /** The key with which each party governs, by the party's name. It is empty in a group of one owner. */
+    /** The id of each party as a client, by the party's name. It is empty in a group of one owner. */
     default SortedMap<String, ClientId> parties() {
         return configurations()
                 .flatMap(chain -> chain.newest().authority())
-                .map(Authority::keysByParty)
+                .map(all -> ImmutableSortedMap.copyOfSorted(Maps.transformValues(all.keysByParty(), this::clientOf)))
                 .orElse(ImmutableSortedMap.of());
     }
 
-    /** Whether a key was a party's, and acts for none any more. It was revoked or renewed, or its party has left. */
+    /** The id of the client whose current or former key this is. */
+    default ClientId clientOf(ClientId key) {
+        return key;
+    }
+
+    /** The key that signs for a client now. */
+    default ClientId keyOf(ClientId client) {
+        return client;
+    }
+
+    /**
+     * Tells whether a client's permit is older than a batch. If so, only the client itself has replaced its key since.
+     *
+     * @param client the client's id
+     * @param batch a sequence number
+     * @return false after a key recovery, a revocation or a new role in or after that batch, and without a permit
+     */
+    default boolean hasSamePermitSince(ClientId client, long batch) {
+        return false;
+    }
+
+    /** Whether this is the id of a client, as far as the group can know. */
+    default boolean isKnown(ClientId client) {
+        return true;
+    }
+
+    /** See {@link Requester#mayView}. */
+    default boolean mayView(ClientId reader, ClientId client) {
+        return Requester.of(reader, partyOf(reader)).mayView(client);
+    }
+
+    /** Whether a client has lost its permit, or its party has left. */
     default boolean isRevoked(ClientId key) {
         return false;
     }
@@ -121,12 +153,17 @@ public interface Context {
         return true;
     }
 
-    /** Whether a key has been one of the authority's, and is not now. */
-    default boolean hasLeftAuthority(ClientId key) {
-        return false;
+    /** See {@link Requester#hasRoleOf}. */
+    default ClientId roleHolder(ClientId key) {
+        return key;
     }
 
-    /** The party that has held a key, or has permitted it with its consent. That stays so after a revocation, and after the party has left. */
+    /** The tags of the group's active services. */
+    default List<Integer> serviceTags() {
+        return List.of();
+    }
+
+    /** The party of a client. That stays so after a revocation, and after the party has left. */
     default Optional<String> ownerOf(ClientId key) {
         return Optional.empty();
     }

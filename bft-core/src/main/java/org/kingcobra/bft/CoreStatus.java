@@ -125,14 +125,16 @@ public enum CoreStatus implements Status {
     /** A map key to be stored, or a prefix used to search an index, exceeds 2 KiB. */
     KEY_TOO_LONG(44),
 
-    /** The service does not allow this client to read events of this type and subject. */
+    /** The service does not allow this client to read this data, or events of this type and subject. */
     NOT_A_READER(45),
     /**
      * The request was not executed, because the client's record classes are incompatible with the group's: they are
      * neither an older nor a newer version. The result describes the group's types, and a typed call reports the
      * difference.
      */
-    TYPES_DIFFER(48);
+    TYPES_DIFFER(48),
+    /** A client was not permitted, revoked or given a new key. The result states the reason. */
+    PERMIT_REFUSED(49);
 
     private final int code;
 

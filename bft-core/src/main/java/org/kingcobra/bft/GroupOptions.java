@@ -9,11 +9,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
@@ -129,9 +131,21 @@ public final class GroupOptions {
     /**
      * Returns the key that may administer the group.
      *
-     * @return the public key, or empty if the group has no authority
+     * @return the public key, or empty if the group has parties or no authority
      */
     public Optional<ClientId> authority() {
+        return values.authority
+                .filter(all -> all.parties().isEmpty())
+                .map(all -> all.keys().get(0));
+    }
+
+    /**
+     * Returns the keys set by {@link #withAuthority} or {@link #withParties}. This method is internal.
+     *
+     * @return the keys with their threshold, or empty if the group has no authority
+     */
+    @API(status = API.Status.INTERNAL)
+    public Optional<Authority> governingKeys() {
         return values.authority;
     }
 
@@ -241,7 +255,25 @@ public final class GroupOptions {
      * @return a copy with the new value
      */
     public GroupOptions withAuthority(ClientId key) {
-        return changed(draft -> draft.authority = Optional.of(key));
+        return changed(draft -> draft.authority = Optional.of(Authority.of(key)));
+    }
+
+    /**
+     * Gives the group <i>parties</i> (member organizations), so that you can develop under the rules of a consortium.
+     * The group then serves only the parties' own keys and the clients that they permit. Each party runs at most one
+     * voting replica, in the order of the names, so start no more replicas than there are parties.
+     *
+     * <p>This option and {@link #withAuthority} replace each other, and both require the default engine. A persistent
+     * group records its parties at the first start.
+     *
+     * @param keysByName the public governing key of each of 1 to 16 parties. A name has a lower-case letter, and then
+     *     at most 31 such letters, digits or hyphens
+     * @param threshold the number of parties that must approve a governed command, which is more than half of them
+     * @return a copy with the new values
+     * @throws IllegalArgumentException if a name is malformed, a key is repeated, or a number is out of range
+     */
+    public GroupOptions withParties(Map<String, ClientId> keysByName, int threshold) {
+        return changed(draft -> draft.authority = Optional.of(Authority.ofParties(keysByName, threshold)));
     }
 
     /**
@@ -285,7 +317,7 @@ public final class GroupOptions {
         private Optional<ByteString> nonce = Optional.empty();
         private List<Identity> replicas = List.of();
         private Optional<Folder> folder = Optional.empty();
-        private Optional<ClientId> authority = Optional.empty();
+        private Optional<Authority> authority = Optional.empty();
         private int standbys;
 
         private Values() {}

@@ -69,7 +69,7 @@ public record Mount(
     @API(status = API.Status.EXPERIMENTAL)
     public Mount {
         checkArgument(tag >= FIRST_TAG, "expected a tag of at least %s for %s, got %s", FIRST_TAG, name, tag);
-        checkArgument(tag != NamedRequest.TAG, "expected another tag for %s than that of named requests", name);
+        checkArgument(tag < NamedRequest.TAG - 1, "expected another tag for %s: the two highest are reserved", name);
         checkArgument(name.matches("[a-z][a-z0-9-]*"), "expected a lower-case name, got '%s'", name);
         checkArgument(
                 oldestVersion >= FIRST_VERSION && newestVersion >= oldestVersion,

@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.ClientId;
  *
  * @param sequence the sequence number of the batch that contains the command, starting at 1
  * @param index the position of the command in its batch, starting at 0
- * @param operation the unique id that the client assigned to the command
+ * @param operation the client's id with the instance and number that it assigned to the command. Each key of a client counts anew
  * @param payload the serialized command, for the service to decode
  * @param agreedTimeMicros the group's agreed time in microseconds since the epoch, which never decreases. It is 0 until
  *     f+1 replicas have reported their clocks; a {@link ReplicaGroup} waits for that at startup
@@ -24,7 +24,7 @@ public record Ordered(
     /**
      * Returns the authenticated sender, on which a service can base access control.
      *
-     * @return the public key that signed the command
+     * @return the id of the client that signed the command, which outlasts a replacement of its key
      */
     public ClientId client() {
         return operation.client();

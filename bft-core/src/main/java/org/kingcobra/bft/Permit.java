@@ -1,27 +1,56 @@
 package org.kingcobra.bft;
 
-import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * A client's key in the record of its party (docs/explanation/parties.md).
+ * The group's record of one client (docs/explanation/parties.md). {@link ClientRequests} change it.
  *
- * @param hasConsented whether the key has signed its permit. Only then is it bound to the party for good
- * @param issuer the party's key that last permitted it
- * @param batch the batch in which the party last permitted it
+ * @param client the id by which services know the client. It is the client's first key, and never changes
+ * @param key the only key that can sign for the client now
+ * @param party empty in a group of one owner, where the authority has the party's role
+ * @param recovery the client has chosen it with its consent
+ * @param issuer the key that last permitted or revoked the client, assigned its role or replaced its lost key
+ * @param batch the batch in which the issuer did that
+ * @param replacements the number of the client's former keys
  */
-public record Permit(ClientId key, String party, State state, boolean hasConsented, ClientId issuer, long batch) {
-    /** Whether the group serves the key. */
+public record Permit(
+        ClientId client,
+        ClientId key,
+        String party,
+        State state,
+        Role role,
+        KeyRecovery recovery,
+        ClientId issuer,
+        long batch,
+        long replacements) {
+
+    /** Whether the group serves the client. */
     public enum State {
         PERMITTED,
         /** Its party has revoked it, and may permit it again. */
         REVOKED,
-        /** As {@link #REVOKED}, but outside its party's quota. */
+        /** As {@link #REVOKED}, but outside its party's storage quota. */
         DROPPED,
-        /** The authority has revoked it for good. */
-        BANNED
+        /** The parties have revoked it together, and only they together can permit it again. */
+        BANNED,
+        /** Nobody has permitted it. It has replaced its key in a group that serves every client. */
+        UNLISTED
     }
 
-    /** One page of a party's permits, in the order of their keys. */
-    public record Listing(List<Permit> permits) {}
+    /** What a client may do to the other clients of its party. No role approves proposals, or reads a client's data. */
+    public enum Role {
+        CLIENT,
+        /** It permits and revokes clients that are no registrars. */
+        REGISTRAR,
+        /** It also replaces their lost keys. */
+        RECOVERY_REGISTRAR
+    }
+
+    /** Whether a client's key can be replaced without that key. */
+    public enum KeyRecovery {
+        /** Only the current key names its successor. If it is lost, so is all that the client owns. */
+        NONE,
+        /** The party can replace the key, and can therefore also take all that the client owns. */
+        BY_PARTY
+    }
 }

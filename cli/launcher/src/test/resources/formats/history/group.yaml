@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 8bee8b1c3c7475695c69984d5421b4f0df302a6e139b4300fbaa85fafa43ffb1
+group: 33dc8da522b02e4e45bc8f975ce2cd1c0c42e1dc5ced225321ac7d2ae3d5c057
 replicas:
-  0: localhost:18501
+  0: localhost:23001
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 65a5d0096903bcb1d8ac07aa6629b7177a43aae3ce2306d36880d104de203e9d
-  authority: 5a1d8eaf37884fd06a91fdbb2c5215342d2305a83a3cd9765c72b2e033fce110
+  nonce: 005ebb63414f8154981c046e954b99997a43aae3ce2306d36880d104de203e9d
+  authority: 3d4f05bd39db658bfb1859b968ce4f685c29fedf0ed38ceccce5ef8f6ab2b25c
   keys:
-    0: aff1a312c736dcaabf1b447be2ecf497c5460099d27a900b25601a5cd8c5157f
+    0: 7f1d4e9bb0d5a38626938d0a6205377c8fc7df73dc8d53d66ae6c220c6c265ee
   parties: acme
   operators: acme
 rules:

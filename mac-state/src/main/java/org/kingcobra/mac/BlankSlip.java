@@ -33,7 +33,7 @@ public final class BlankSlip {
      * @throws IllegalArgumentException if the payer is another identity
      */
     public PaymentSlip payTo(ClientId receiver, Identity payer) {
-        checkArgument(payer.id().equals(owner.id()), "expected the identity that reserved the coin");
+        checkArgument(payer.id().equals(owner.client().key()), "expected the identity that reserved the coin");
         checkState(
                 signed.compareAndSet(false, true), "this slip is already signed: reserve another coin for a new one");
         return PaymentSlip.sign(owner.groupId(), payer, coin.to(receiver), deadlineMicros);

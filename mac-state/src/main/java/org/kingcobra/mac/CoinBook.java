@@ -2,6 +2,7 @@ package org.kingcobra.mac;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,6 +48,8 @@ final class CoinBook {
     private static final int COINS_AFTER_MERGE = Ledger.COINS_MAX / 2;
     /** An account keeps this many coins apart even if its payer has no room, so dust never reaches its largest coin. */
     private static final int COINS_WITHOUT_ROOM = 2;
+    /** An envelope ends with its signature. */
+    private static final int SIGNATURE_BYTES = 64;
 
     /** A living coin, with the newest hop of its trail. */
     record Holding(ClientId holder, Hop.Source newest, Optional<EscrowId> escrow) {
@@ -62,7 +65,8 @@ final class CoinBook {
         }
     }
 
-    private record Totals(long lastSerial, long minted, long held, long escrowed, long retired) {}
+    /** @param secret a hash of the signatures behind all postings, from which salts derive. No query may reveal it */
+    private record Totals(long lastSerial, long minted, long held, long escrowed, long retired, Digest secret) {}
 
     private final HopLog hops;
     private final StatementBook statements;
@@ -76,7 +80,7 @@ final class CoinBook {
         this.statements = statements;
         coins = service.map("coins", Long.class, Holding.class);
         accounts = service.map("accounts", ClientId.class, Account.Packed.class);
-        totals = service.cell("totals", Totals.class, new Totals(0, 0, 0, 0, 0));
+        totals = service.cell("totals", Totals.class, new Totals(0, 0, 0, 0, 0, Digest.ZERO));
         cap = service.groupSetting("supplyCap", Long.toString(firstCap), ChangeSetting.wholeNumber(1, Long.MAX_VALUE));
     }
 
@@ -168,8 +172,20 @@ final class CoinBook {
 
     /** Refuses a direct payment to a key that could not spend it. Escrows and payouts settle debts, so they skip this. */
     void admitPayee(ClientId payee, Invocation call) {
-        call.require(!call.isRevoked(payee), LedgerStatus.RECEIVER_REVOKED, LedgerReason.RECEIVER_KEY_OUTDATED.with());
+        call.require(!call.isRevoked(payee), LedgerStatus.RECEIVER_REVOKED, LedgerReason.PAYEE_NOT_SERVED.with());
+        Ledger.requireKnown(payee, call);
         open(payee, call);
+    }
+
+    /**
+     * The receiver of a debt. An existing account was admitted once, so it is never refused. In an open group, its key may have
+     * become the later key of another client since.
+     */
+    ClientId creditor(ClientId payee, Invocation call) {
+        if (!call.isKnown(payee) && !accounts.contains(payee)) {
+            Ledger.requireKnown(payee, call);
+        }
+        return call.clientOf(payee);
     }
 
     /** Opens a key's account if it has none, within the sender's storage quota. */
@@ -194,6 +210,7 @@ final class CoinBook {
         private final Invocation call;
         private final Map<ClientId, Account> before = new TreeMap<>();
         private final Map<ClientId, Account> after = new TreeMap<>();
+        private final Digest secret;
         private long nextSerial;
         private long minted;
         private long retired;
@@ -201,7 +218,11 @@ final class CoinBook {
 
         private Posting(Invocation call) {
             this.call = call;
-            nextSerial = nextSerial(call);
+            Totals old = totals.get();
+            nextSerial = Math.max(old.lastSerial, call.idFloor()) + 1;
+            ByteString envelope = call.ordered().origin().envelope();
+            ByteString signature = envelope.substring(Math.max(0, envelope.size() - SIGNATURE_BYTES));
+            secret = Digest.hasher().add(old.secret).add(signature).digest();
         }
 
         Account account(ClientId key) {
@@ -289,7 +310,8 @@ final class CoinBook {
             long rest = Coin.valueOf(taken) - amount;
             Optional<Coin> change = rest > 0 ? Optional.of(issue(rest)) : Optional.empty();
             Payment payment = order.payment(hops.nextNumber(call), hops.now(call), amount);
-            Hop hop = new Hop(payment, call.ordered().sequence(), sources, paid, change);
+            Digest salt = Digest.hasher().add(payment.number()).add(secret).digest();
+            Hop hop = new Hop(payment, call.ordered().sequence(), sources, paid, change, salt, Optional.empty());
             Digest digest = hop.digest();
             paid.forEach(coin -> give(order.to, new Hop.Source(coin, payment.number(), digest)));
             change.ifPresent(coin -> give(order.from, new Hop.Source(coin, payment.number(), digest)));
@@ -324,7 +346,8 @@ final class CoinBook {
                     old.minted + minted,
                     old.held + held,
                     old.escrowed + escrowed,
-                    old.retired + retired));
+                    old.retired + retired,
+                    secret));
         }
 
         private void mergeSmallCoins(ClientId holder, int countBefore) {

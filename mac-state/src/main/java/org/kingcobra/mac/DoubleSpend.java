@@ -18,9 +18,9 @@ import org.kingcobra.mac.Payment.Kind;
  * @param spent the hop of the coin's trail that broke the promise
  */
 public record DoubleSpend(PaymentSlip slip, Hop spent) {
-    /** The accused payer. Trust it only if {@link #reasonAgainst} is empty. */
+    /** The accused payer's id, which differs from the slip's signer after a key replacement. Trust it only if {@link #reasonAgainst} is empty. */
     public ClientId accused() {
-        return slip.payer();
+        return spent.payment().from();
     }
 
     /** The coin that was spent twice. */
@@ -43,12 +43,17 @@ public record DoubleSpend(PaymentSlip slip, Hop spent) {
         return spent.payment().to().equals(slip.receiver()) && spent.change().isEmpty();
     }
 
-    /** Checks that the hop contradicts the slip. Returns why it does not, or an empty string if it does. */
-    public String reasonAgainst(Digest group) {
+    /**
+     * Checks that the hop contradicts the slip. Returns why it does not, or an empty string if it does.
+     *
+     * @param payer the client of the slip's signer, which only the group knows. Pass {@link #accused} if this proof comes from a
+     *     receipt or a verdict, and otherwise the answer to {@code ClientRequests.ClientOf}
+     */
+    public String reasonAgainst(Digest group, ClientId payer) {
         Payment payment = spent.payment();
         if (!slip.isSigned(group)) {
             return "expected a slip that its payer has signed for this group";
-        } else if (payment.kind() != Kind.SENT || !payment.from().equals(accused()) || value() == 0) {
+        } else if (payment.kind() != Kind.SENT || !payment.from().equals(payer) || value() == 0) {
             return "expected a payment of the promised coin that the same payer has signed";
         } else if (!slip.isValidAt(payment.time())) {
             return "expected a payment before the slip's deadline";

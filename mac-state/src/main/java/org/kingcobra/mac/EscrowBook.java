@@ -56,7 +56,7 @@ final class EscrowBook {
         }
     }
 
-    private record Deadline(Instant time, TimerId timer) {}
+    private record Deadline(Reservation terms, TimerId timer) {}
 
     /** The open escrows from one id up to another. As a timer, it refunds them. */
     private record RefundRange(EscrowId first, EscrowId last) {}
@@ -83,16 +83,19 @@ final class EscrowBook {
         EscrowId id = nextId(Ledger.TAG, call);
         Coin coin = coins.post(call, posting -> {
             Coin made = posting.exchange(
-                    payer, open.amount(), posting.account(payer).covering(open.amount()));
+                    payer, open.amount(), posting.account(payer).covering(open.amount(), /* showsBalance= */ true));
             posting.lock(made, id);
             return made;
         });
         Instant end = Instant.EPOCH.plus(open.deadlineMicros(), ChronoUnit.MICROS);
         call.require(end.isAfter(hops.now(call)), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
         configuration.requireTimeout(Duration.between(hops.now(call), end));
+        Ledger.requireKnown(open.payee(), call);
         coins.open(open.payee(), call);
         hops.withRoom(call, () -> {
-            Deadline deadline = new Deadline(end, call.at(end, new RefundRange(id, id)));
+            Reservation terms =
+                    new Reservation(call.keyOf(payer), call.ordered().sequence(), end);
+            Deadline deadline = new Deadline(terms, call.at(end, new RefundRange(id, id)));
             escrows.put(id, new Escrow(payer, open.payee(), Optional.of(coin), "", Optional.of(deadline)));
         });
         return new OpenedEscrow(id, coin);
@@ -102,7 +105,7 @@ final class EscrowBook {
         return hold(
                 payer,
                 hold,
-                hold.amount() == 0 ? List.of() : coins.account(payer).covering(hold.amount()),
+                hold.amount() == 0 ? List.of() : coins.account(payer).covering(hold.amount(), call.mayView(payer)),
                 call);
     }
 
@@ -121,6 +124,7 @@ final class EscrowBook {
                     return exact;
                 }));
         if (coin.isPresent()) {
+            Ledger.requireKnown(hold.payee(), call);
             coins.open(hold.payee(), call);
         }
         hops.withRoom(
@@ -145,7 +149,7 @@ final class EscrowBook {
         }
         return coins.post(call, posting -> {
             close(id, posting, call);
-            escrow.coin.ifPresent(coin -> posting.handOver(escrow.orderTo(escrow.payee), List.of(coin)));
+            escrow.coin.ifPresent(coin -> posting.handOver(escrow.orderTo(call.clientOf(escrow.payee)), List.of(coin)));
             return escrow.value();
         });
     }
@@ -158,14 +162,14 @@ final class EscrowBook {
         call.require(
                 part.amount() <= escrow.value(),
                 LedgerStatus.INSUFFICIENT_FUNDS,
-                LedgerReason.ESCROW_VALUE.with(escrow.value()));
+                call.mayView(escrow.payer) ? LedgerReason.ESCROW_VALUE.with(escrow.value()) : "");
         if (part.amount() == 0) {
             return escrow.orderTo(part.to()).payment(0, hops.now(call), 0);
         }
         return coins.post(call, posting -> {
             Coin coin = escrow.coin.orElseThrow();
             posting.unlock(coin);
-            Hop hop = posting.pay(escrow.orderTo(part.to()), part.amount(), List.of(coin));
+            Hop hop = posting.pay(escrow.orderTo(coins.creditor(part.to(), call)), part.amount(), List.of(coin));
             hop.change().ifPresent(rest -> posting.lock(rest, id));
             escrows.put(id, new Escrow(escrow.payer, escrow.payee, hop.change(), escrow.reference, escrow.deadline));
             return hop.payment();
@@ -224,13 +228,13 @@ final class EscrowBook {
         return escrows.contains(id);
     }
 
-    /** Unlocks a coin if it is reserved for a slip, and returns whether it was. */
-    boolean endReservation(CoinId coin, Posting posting, Invocation call) {
-        Optional<EscrowId> reservation = coins.find(coin)
+    /** Unlocks a coin if it is reserved for a slip, and returns that reservation. */
+    Optional<Reservation> endReservation(PaymentSlip slip, Posting posting, Invocation call) {
+        return coins.find(slip.spend().coin())
+                .filter(held -> held.holder().equals(call.clientOf(slip.signer())))
                 .flatMap(CoinBook.Holding::escrow)
-                .filter(id -> isReservation(id, escrows.get(id).orElseThrow()));
-        reservation.ifPresent(id -> close(id, posting, call));
-        return reservation.isPresent();
+                .filter(id -> isReservation(id, escrows.get(id).orElseThrow()))
+                .map(id -> close(id, posting, call).deadline.orElseThrow().terms);
     }
 
     private Escrow close(EscrowId id, Posting posting, Invocation call) {
@@ -251,7 +255,9 @@ final class EscrowBook {
 
     /** This uses the present, so a late timer of another service cannot race with the ledger's own timer. */
     private boolean hasExpired(Escrow escrow, Invocation call) {
-        return escrow.deadline.filter(end -> !end.time.isAfter(hops.now(call))).isPresent();
+        return escrow.deadline
+                .filter(due -> !due.terms.end().isAfter(hops.now(call)))
+                .isPresent();
     }
 
     private static void requireClient(

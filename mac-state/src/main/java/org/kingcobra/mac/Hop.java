@@ -1,5 +1,7 @@
 package org.kingcobra.mac;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.List;
@@ -18,8 +20,17 @@ import org.kingcobra.bft.model.Digest;
  * @param sources the coins that the payer gave; empty for minted money
  * @param paid the coins that the payee got; empty for retired money
  * @param change the coin that the payer got back
+ * @param salt prevents a reader from guessing the concealed coins; {@link Digest#ZERO} in a concealed hop
+ * @param concealed the hash of sources, change and salt, which replaces them if the reader may not see the payer's account
  */
-public record Hop(Payment payment, long sequence, List<Source> sources, List<Coin> paid, Optional<Coin> change) {
+public record Hop(
+        Payment payment,
+        long sequence,
+        List<Source> sources,
+        List<Coin> paid,
+        Optional<Coin> change,
+        Digest salt,
+        Optional<Digest> concealed) {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra hop 1");
 
     /**
@@ -31,12 +42,20 @@ public record Hop(Payment payment, long sequence, List<Source> sources, List<Coi
      */
     public record Source(Coin coin, long payment, Digest digest) {}
 
+    /** Rejects a concealed hop with sources, change or salt, because its hash would not cover them. */
+    public Hop {
+        checkArgument(
+                concealed.isEmpty() || (sources.isEmpty() && change.isEmpty() && salt.equals(Digest.ZERO)),
+                "expected a concealed hop without the payer's coins");
+    }
+
     /**
      * The SHA-256 hash of this hop, and through its sources of all hops before it. It omits the payment's reference,
      * so a reader who may not see the reference can still verify the trail.
      */
     public Digest digest() {
         Instant time = payment.time();
+        Digest payerCoins = concealed.orElseGet(this::hashPayerCoins);
         Digest.Hasher hasher = Digest.hasher()
                 .addSized(DOMAIN)
                 .add(payment.number())
@@ -47,10 +66,14 @@ public record Hop(Payment payment, long sequence, List<Source> sources, List<Coi
                 .add(payment.amount())
                 .addSized(ByteString.copyFromUtf8(payment.kind().name()))
                 .add(sequence)
-                .add(sources.size())
-                .add(paid.size());
-        sources.forEach(source -> add(hasher, source.coin).add(source.payment).add(source.digest));
+                .add(payerCoins);
         paid.forEach(coin -> add(hasher, coin));
+        return hasher.digest();
+    }
+
+    private Digest hashPayerCoins() {
+        Digest.Hasher hasher = Digest.hasher().add(salt).add(sources.size());
+        sources.forEach(source -> add(hasher, source.coin).add(source.payment).add(source.digest));
         change.ifPresent(coin -> add(hasher, coin));
         return hasher.digest();
     }
@@ -75,6 +98,20 @@ public record Hop(Payment payment, long sequence, List<Source> sources, List<Coi
     }
 
     Hop withoutReference() {
-        return new Hop(payment.withoutReference(), sequence, sources, paid, change);
+        return new Hop(payment.withoutReference(), sequence, sources, paid, change, salt, concealed);
+    }
+
+    /** The payee's view, with the same digest. Sources and change would show it the payer's balance. */
+    Hop withoutPayerCoins() {
+        return sources.isEmpty()
+                ? this
+                : new Hop(
+                        payment,
+                        sequence,
+                        List.of(),
+                        paid,
+                        Optional.empty(),
+                        Digest.ZERO,
+                        Optional.of(hashPayerCoins()));
     }
 }

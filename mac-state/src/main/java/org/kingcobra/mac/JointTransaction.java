@@ -81,15 +81,28 @@ public final class JointTransaction {
     /**
      * The coins and receipts that one party gives.
      *
+     * @param signer the party's id as a client
+     * @param key the key that signs for it. The ledger checks that, so a replacement of the key aborts the transaction
      * @param reference the signer's own name for the trade, such as an order number; at most 128 bytes of UTF-8
      * @param deadlineMicros agreed time at which the signer's consent ends; new receipts must not expire before it
      */
     public record Part(
             ClientId signer,
+            ClientId key,
             String reference,
             long deadlineMicros,
             List<CoinPayment> payments,
             List<Delivery> deliveries) {
+        /** The part of a client that still has its first key. */
+        public Part(
+                ClientId signer,
+                String reference,
+                long deadlineMicros,
+                List<CoinPayment> payments,
+                List<Delivery> deliveries) {
+            this(signer, signer, reference, deadlineMicros, payments, deliveries);
+        }
+
         /**
          * Checks the values.
          *
@@ -125,7 +138,7 @@ public final class JointTransaction {
         COMMITTED,
         /** Not executed so far. Anybody with all signatures may still commit it. */
         PENDING,
-        /** Not executed, and it never will be: its deadline has passed, or a coin or receipt has moved on. */
+        /** Not executed, and it never will be: its deadline has passed, a signer's key was replaced, or a coin or receipt has moved on. */
         ABORTED,
         /** Its deadline passed over 30 days ago, and the ledger has forgotten it. Statements show its payments. */
         NOT_KNOWN
@@ -208,8 +221,9 @@ public final class JointTransaction {
      * @throws IllegalArgumentException if the signer has no part
      */
     public JointTransaction signUnchecked(Identity signer) {
-        int at = signers().indexOf(signer.id());
-        checkArgument(at >= 0, "expected one of the signers %s, got %s", signers(), signer.id());
+        List<ClientId> keys = parts.stream().map(Part::key).toList();
+        int at = keys.indexOf(signer.id());
+        checkArgument(at >= 0, "expected one of the signers %s, got %s", keys, signer.id());
         List<ByteString> all = new ArrayList<>(signatures);
         all.set(at, signer.sign(id));
         return new JointTransaction(ledger, parts, all);
@@ -230,7 +244,7 @@ public final class JointTransaction {
                         .toList());
     }
 
-    /** The signers whose signature is absent or invalid. Verifies each signature, offline. */
+    /** The signers whose signature is absent or invalid. Verifies each signature offline, under the {@link Part#key} that its part states. */
     public List<ClientId> missingSigners() {
         return IntStream.range(0, parts.size())
                 .filter(i -> !hasValidSignature(i))
@@ -239,7 +253,7 @@ public final class JointTransaction {
     }
 
     private boolean hasValidSignature(int part) {
-        return Ed25519.fastest().verify(parts.get(part).signer, id, signatures.get(part));
+        return Ed25519.fastest().verify(parts.get(part).key, id, signatures.get(part));
     }
 
     /** The digest of the terms, which each party signs. Signatures do not change it. */

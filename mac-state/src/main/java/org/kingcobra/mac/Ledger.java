@@ -3,6 +3,9 @@ package org.kingcobra.mac;
 import com.google.protobuf.ByteString;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.MalformedStateException;
 
@@ -49,5 +52,25 @@ public final class Ledger {
     @API(status = API.Status.EXPERIMENTAL)
     public static Mount mount(ByteString configuration) throws MalformedStateException {
         return mount(LedgerConfiguration.CODEC.decode(configuration));
+    }
+
+    /**
+     * Refuses the command as {@code PAYEE_UNKNOWN} unless a payee is a {@linkplain Invocation#isKnown known} client or the account of
+     * a mounted service. The ledger checks each payment itself. Call this when your service promises to pay later.
+     *
+     * @param payee the id that is to receive something
+     * @param call the current command
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public static void requireKnown(ClientId payee, Invocation call) {
+        if (!call.isKnown(payee)
+                && call.serviceTags().stream().map(Money::account).noneMatch(payee::equals)) {
+            ClientId client = call.clientOf(payee);
+            throw new RefusedException(
+                    LedgerStatus.PAYEE_UNKNOWN,
+                    client.equals(payee)
+                            ? LedgerReason.PAYEE_NOT_LISTED.with(payee.toHex())
+                            : LedgerReason.PAYEE_IS_A_LATER_KEY.with(client.toHex()));
+        }
     }
 }

@@ -10,13 +10,18 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
-/** The ledger's queries and their answers. Each is a linearizable read. All are immutable and thread-safe. */
+/**
+ * The ledger's queries and their answers. Each is a linearizable read. All are immutable and thread-safe.
+ *
+ * <p>An account is visible to its holder, its party, services, and a mint that belongs to no party. A query that names another
+ * account, or its coin or payment, is refused as {@code NOT_A_READER}. A page of all accounts omits such entries.
+ */
 @API(status = API.Status.STABLE)
 public final class LedgerQueries {
     /** The most coins or participants in one query. */
     public static final int ASKED_MAX = 1_024;
 
-    /** The most payments or escrows in one answer. */
+    /** The most payments or escrows that one query examines. */
     @API(status = API.Status.EXPERIMENTAL)
     public static final int PAGE_PAYMENTS = 50;
 
@@ -125,10 +130,19 @@ public final class LedgerQueries {
      * Asks for {@value #PAGE_PAYMENTS} payments of one account or of all, newest first.
      *
      * @param account the account's key; empty for all payments, including those that only split or merge coins
-     * @param before 0 for the newest, or the number of the last payment of the previous page
+     * @param before 0 for the newest, or {@link PaymentPage#next}
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record RecentPayments(Optional<ClientId> account, long before) implements Query<List<Payment>> {}
+    public record RecentPayments(Optional<ClientId> account, long before) implements Query<PaymentPage> {}
+
+    /**
+     * The examined payments that the reader may see.
+     *
+     * @param payments may be empty before the last page
+     * @param next where to continue; empty after the last page
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record PaymentPage(List<Payment> payments, Optional<Long> next) {}
 
     /**
      * Answers with one state for each coin. It is refused if one of them was never issued.
@@ -171,10 +185,19 @@ public final class LedgerQueries {
      * Asks for the next {@value #PAGE_PAYMENTS} open escrows of a service, oldest first.
      *
      * @param serviceTag the numeric id (tag) of the service, or the ledger's tag for the clients' own escrows
-     * @param after 0, or the number of the last escrow of the previous page
+     * @param after 0, or {@link EscrowPage#next}
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record EscrowsOf(int serviceTag, long after) implements Query<List<EscrowState>> {}
+    public record EscrowsOf(int serviceTag, long after) implements Query<EscrowPage> {}
+
+    /**
+     * The examined escrows that the reader may see.
+     *
+     * @param escrows may be empty before the last page
+     * @param next where to continue; empty after the last page
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record EscrowPage(List<EscrowState> escrows, Optional<Long> next) {}
 
     /**
      * An open escrow.
@@ -221,10 +244,19 @@ public final class LedgerQueries {
     /**
      * Asks for the next {@value #PAGE_PAYMENTS} hops that the ledger keeps, oldest first and without their references.
      *
-     * @param payment 0, or the number of the last payment that the reader has
+     * @param payment 0, {@link HopPage#next}, or the number of the last payment that the reader has
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record HopsAfter(long payment) implements Query<List<Hop>> {}
+    public record HopsAfter(long payment) implements Query<HopPage> {}
+
+    /**
+     * The examined hops that the reader may see.
+     *
+     * @param hops may be empty before the last page
+     * @param next where to continue; empty after the last page
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record HopPage(List<Hop> hops, Optional<Long> next) {}
 
     /** The state of a coin. */
     @API(status = API.Status.EXPERIMENTAL)

@@ -21,11 +21,11 @@ enum LedgerReason implements Reason {
     READ_THE_HISTORY(
             "the ledger no longer keeps the account's next payment: ask for a later time, or export the group's history"),
     ESCROW_VALUE("the escrow holds {0}"),
-    RECEIVER_KEY_OUTDATED("ask the receiver for its current key"),
+    PAYEE_NOT_SERVED("the receiver could not spend the money: it must be permitted again first"),
+    PAYEE_NOT_LISTED("{0} is neither a permitted client nor the account of a mounted service: check the payee's id"),
+    PAYEE_IS_A_LATER_KEY("this is a later key of a client: pay to that client's id, {0}"),
+    ACCOUNT_IS_PRIVATE("an account is visible only to its holder and the holder's party: ask with one of their keys"),
     GRANT_MISSING("the service with tag {0} needs a Money.Grant to take another key's money"),
-    KEY_NOT_REVOKED("the key is not revoked"),
-    KEY_WITHOUT_CONSENT("the key has not consented to its permit: permit it again, and let it pay"),
-    NOT_THE_PARTY_KEY("only the key of {0} itself may do this, or the authority once that party has left"),
 
     // Minting
     PROOF_OF_WORK_DIGITS("expected proof of work of {0} digits for each coin: call MacClient.mint"),
@@ -36,6 +36,8 @@ enum LedgerReason implements Reason {
     RECEIPT_DIFFERS("receipt {0} has other goods, another holder or another hop"),
     INVALID_TRANSACTION("expected a joint transaction"),
     EMPTY_TRANSACTION("expected at least one coin or receipt"),
+    SIGNER_KEY_REPLACED("the key {0} does not sign for its client now: ask for new terms, signed with the current key"),
+    RESERVED_BY_OTHER_KEY("only a slip of the key that reserved this coin can move it: reserve another coin"),
     SIGNER_MISSING("expected a signature of client {0}"),
     ;
 

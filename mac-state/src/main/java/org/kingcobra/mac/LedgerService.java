@@ -3,7 +3,9 @@ package org.kingcobra.mac;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.kingcobra.bft.Context.StakeRegistry;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
@@ -21,11 +23,16 @@ import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.CoinState;
+import org.kingcobra.mac.LedgerQueries.EscrowPage;
+import org.kingcobra.mac.LedgerQueries.EscrowState;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.mac.LedgerQueries.PaymentPage;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
@@ -66,7 +73,7 @@ public final class LedgerService implements StakeRegistry {
         definePayments(service);
         defineSignedTerms(service);
         defineQueries(service);
-        service.event(Received.class, (subject, reader) -> subject.equals(Received.subject(reader.client())));
+        service.event(Received.class, Received::isVisible);
         service.retainEvents(EVENTS_MAX, EVENT_BYTES_MAX);
         // A spend whose hop has gone by can never succeed, so the payer may choose other coins under the same id.
         service.temporaryRefusals(LedgerStatus.COIN_IN_ESCROW, LedgerStatus.HOP_GONE_BY);
@@ -86,7 +93,6 @@ public final class LedgerService implements StakeRegistry {
         service.command(Money.Pay.class, (pay, call) -> payments.pay(call.client(), pay, call));
         service.command(Transfer.class, payments::transfer);
         service.command(Retire.class, payments::retire);
-        service.command(Money.Collect.class, payments::collect);
         service.command(OpenEscrow.class, escrows::open);
         service.command(Money.Release.class, escrows::release);
         service.command(Money.Refund.class, escrows::refund);
@@ -112,56 +118,90 @@ public final class LedgerService implements StakeRegistry {
         service.command(Redeem.class, new SlipCommands(service, coins, hops, escrows)::redeem);
         service.action(Commit.class, transactions::commit);
         service.command(OutcomeOf.class, transactions::outcome);
-        service.query(ReceiptsOf.class, receipts::page);
+        guard(service, ReceiptsOf.class, receipts::page);
     }
 
     private void defineQueries(Definition service) {
         service.query(TotalSupply.class, query -> supply());
-        service.query(
+        guard(
+                service,
                 BalancesOf.class,
-                query -> query.participants().stream()
-                        .map(coins::account)
+                (query, access) -> query.participants().stream()
+                        .map(client -> coins.account(access.require(client)))
                         .map(account -> new Balance(account.free(), account.escrowed()))
                         .toList());
-        service.query(BalanceAt.class, query -> statements.balanceAt(query, coins.account(query.account()), hops));
-        service.query(
+        guard(
+                service,
+                BalanceAt.class,
+                (query, access) -> statements.balanceAt(query, coins.account(access.require(query.account())), hops));
+        guard(
+                service,
                 StatementOf.class,
-                (query, reader) -> statements.statement(query, coins.account(query.account()), hops, reader));
-        service.query(
+                (query, access) -> statements.statement(
+                        query, coins.account(access.require(query.account())), hops, access.reader()));
+        guard(
+                service,
                 PaymentOf.class,
-                (query, reader) -> hops.require(query.number()).payment().shownTo(reader));
-        service.query(RecentPayments.class, this::recent);
-        service.query(HoldingsOf.class, query -> holdings(query.holder()));
-        service.query(
-                HoldersOf.class,
-                query -> query.coins().stream().map(coins::state).toList());
-        service.query(EscrowsOf.class, escrows::page);
-        service.query(TrailOf.class, this::trailOf);
-        service.query(
-                HopsAfter.class,
-                query -> hopsAfter(query.payment()).stream()
-                        .map(Hop::withoutReference)
-                        .toList());
+                (query, access) -> access.show(hops.require(query.number()).payment()));
+        guard(service, RecentPayments.class, this::recent);
+        guard(service, HoldingsOf.class, (query, access) -> holdings(access.require(query.holder())));
+        guard(service, HoldersOf.class, (query, access) -> {
+            List<CoinState> states = query.coins().stream().map(coins::state).toList();
+            states.forEach(state -> state.holder().ifPresent(access::require));
+            return states;
+        });
+        guard(service, EscrowsOf.class, (query, access) -> {
+            List<EscrowState> examined = escrows.page(query);
+            return new EscrowPage(
+                    examined.stream()
+                            .filter(escrow -> access.allows(escrow.payer()) || access.allows(escrow.payee()))
+                            .toList(),
+                    lastIfFull(examined).map(escrow -> escrow.id().number()));
+        });
+        guard(service, TrailOf.class, this::trailOf);
+        guard(service, HopsAfter.class, (query, access) -> {
+            List<Hop> examined = hopsAfter(query.payment());
+            return new HopPage(
+                    examined.stream()
+                            .filter(hop -> access.allows(hop.payment()))
+                            .map(access::show)
+                            .toList(),
+                    lastIfFull(examined).map(hop -> hop.payment().number()));
+        });
     }
 
-    private List<Payment> recent(RecentPayments query, Requester reader) {
+    private <Q extends Query<R>, R> void guard(
+            Definition service, Class<Q> type, BiFunction<Q, AccountAccess, R> handler) {
+        service.query(type, (query, reader) -> handler.apply(query, AccountAccess.of(reader, configuration.mint())));
+    }
+
+    private static <T> Optional<T> lastIfFull(List<T> examined) {
+        return examined.stream().skip(LedgerQueries.PAGE_PAYMENTS - 1).findFirst();
+    }
+
+    private PaymentPage recent(RecentPayments query, AccountAccess access) {
         long before = query.before() == 0 ? Long.MAX_VALUE : query.before();
-        return query.account()
-                .map(account -> statements.numbersBefore(account, before))
+        List<Payment> examined = query.account()
+                .map(account -> statements.numbersBefore(access.require(account), before))
                 .orElseGet(() -> hops.numbersBefore(before))
                 .limit(LedgerQueries.PAGE_PAYMENTS)
-                .map(number -> hops.require(number).payment().shownTo(reader))
+                .map(number -> hops.require(number).payment())
                 .toList();
+        return new PaymentPage(
+                examined.stream().filter(access::allows).map(access::show).toList(),
+                lastIfFull(examined).map(Payment::number));
     }
 
-    private Trail trailOf(TrailOf query) {
+    private Trail trailOf(TrailOf query, AccountAccess access) {
         if (query.fromPayment() == 0) {
-            Hop.Source newest = coins.require(query.coin()).newest();
-            return hops.trail(query.coin(), newest.payment(), newest.digest());
+            CoinBook.Holding held = coins.require(query.coin());
+            access.require(held.holder());
+            return hops.trail(
+                    query.coin(), held.newest().payment(), held.newest().digest(), access);
         }
-        Hop first = hops.require(query.fromPayment());
+        Hop first = access.show(hops.require(query.fromPayment()));
         RefusedException.unless(first.receiverOf(query.coin()).isPresent(), LedgerStatus.COIN_UNKNOWN);
-        return hops.trail(query.coin(), query.fromPayment(), first.digest());
+        return hops.trail(query.coin(), query.fromPayment(), first.digest(), access);
     }
 
     /** The holder of a coin, or empty if the coin does not exist. A coin in escrow still belongs to its payer. */
@@ -191,8 +231,8 @@ public final class LedgerService implements StakeRegistry {
     }
 
     /**
-     * The next {@value LedgerQueries#PAGE_PAYMENTS} hops that the ledger still keeps, oldest first. They have their
-     * references, which a service must show only to payer and payee.
+     * The next {@value LedgerQueries#PAGE_PAYMENTS} hops that the ledger still keeps, oldest first. Nothing is concealed, so a service
+     * must check {@link Requester#mayView} before it passes them on.
      *
      * @param payment 0, or the number of the last payment of the previous page
      */

@@ -84,7 +84,7 @@ public final class MacClient {
 
     /**
      * Returns the handle of a coin that another party claims to have sent. It is refused unless this client holds the
-     * coin, and the coin is free.
+     * coin, and the coin is free. A coin in an account that this client may not see gives {@code NOT_A_READER}.
      */
     public CompletableFuture<Answer<MacCoin>> receive(CoinId id) {
         return then(client.submit(new HoldersOf(List.of(id))), coins -> {
@@ -155,16 +155,15 @@ public final class MacClient {
     }
 
     /**
-     * All hops that the ledger still keeps, oldest first and without their references. The stream blocks while it
+     * All hops that the ledger still keeps and this client may see, oldest first and without their references. The stream blocks while it
      * queries each page.
      */
     public Stream<Hop> hops() {
         return Stream.iterate(
                         client.call(new HopsAfter(0)),
-                        page -> !page.isEmpty(),
-                        page -> client.call(new HopsAfter(
-                                page.get(page.size() - 1).payment().number())))
-                .flatMap(List::stream);
+                        page -> page.next().isPresent() || !page.hops().isEmpty(),
+                        page -> client.call(new HopsAfter(page.next().orElse(Long.MAX_VALUE))))
+                .flatMap(page -> page.hops().stream());
     }
 
     /** Takes the next step unless the first one was refused. */

@@ -115,7 +115,7 @@ public final class MacTransaction {
         List<CoinPayment> payments = IntStream.range(0, coins.size())
                 .mapToObj(i -> new CoinPayment(spends.get(i), coins.get(i).denomination()))
                 .toList();
-        Part part = new Part(owner.id(), reference, deadlineMicros, payments, deliveries);
+        Part part = new Part(owner.id(), owner.client().key(), reference, deadlineMicros, payments, deliveries);
         JointTransaction proposal = JointTransaction.of(owner.groupId(), List.of(part));
         proposed = Optional.of(part);
         return proposal;
@@ -133,7 +133,11 @@ public final class MacTransaction {
      */
     public JointTransaction sign(JointTransaction terms, Identity signer) {
         checkState(!ended && proposed.isPresent(), "expected a transaction that is proposed and not yet signed");
-        checkArgument(signer.id().equals(owner.id()), "expected the identity of %s, got %s", owner.id(), signer.id());
+        checkArgument(
+                signer.id().equals(proposed.get().key()),
+                "expected the identity of %s, got %s",
+                owner.id(),
+                signer.id());
         checkArgument(terms.isFor(owner.groupId()), "expected terms for this group's ledger");
         checkArgument(terms.parts().contains(proposed.get()), "expected terms that contain the proposal unchanged");
         long value = terms.valueFor(owner.id());

@@ -3,7 +3,6 @@ package org.kingcobra.mac;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import java.util.List;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -55,35 +54,17 @@ final class PaymentCommands {
     }
 
     Payment payOut(Money.Payout payout, Invocation call) {
+        ClientId payee = payout.payee();
         if (payout.amount() > 0) {
-            coins.open(payout.payee(), call);
+            payee = coins.creditor(payee, call);
+            coins.open(payee, call);
         }
         return payAmount(
-                new CoinBook.Order(Kind.PAID, ownAccount(call), payout.payee(), payout.reference()),
-                payout.amount(),
-                call);
+                new CoinBook.Order(Kind.PAID, ownAccount(call), payee, payout.reference()), payout.amount(), call);
     }
 
     Payment burn(Money.Burn burn, Invocation call) {
         return payAmount(new CoinBook.Order(Kind.RETIRED, ownAccount(call), mint, ""), burn.amount(), call);
-    }
-
-    long collect(Money.Collect collect, Invocation call) {
-        ClientId key = collect.formerKey();
-        call.require(call.isRevoked(key), LedgerStatus.NOT_COLLECTABLE, LedgerReason.KEY_NOT_REVOKED.with());
-        String party = call.context()
-                .ownerOf(key)
-                .orElseThrow(() ->
-                        new RefusedException(LedgerStatus.NOT_COLLECTABLE, LedgerReason.KEY_WITHOUT_CONSENT.with()));
-        call.require(
-                call.parties().getOrDefault(party, ClientId.AUTHORITY).equals(call.client()),
-                LedgerStatus.NOT_COLLECTABLE,
-                LedgerReason.NOT_THE_PARTY_KEY.with(party));
-        long free = coins.account(key).free();
-        return free == 0
-                ? 0
-                : payAmount(new CoinBook.Order(Kind.PAID, key, call.client(), "collected"), free, call)
-                        .amount();
     }
 
     private Payment payAmount(CoinBook.Order order, long amount, Invocation call) {
@@ -94,7 +75,7 @@ final class PaymentCommands {
                                 posting -> posting.pay(
                                         order,
                                         amount,
-                                        posting.account(order.from()).covering(amount)))
+                                        posting.account(order.from()).covering(amount, call.mayView(order.from()))))
                         .payment();
     }
 

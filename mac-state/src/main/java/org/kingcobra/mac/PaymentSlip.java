@@ -18,12 +18,12 @@ import org.kingcobra.bft.schema.RecordCodec;
  * <p>As a payer, create slips through {@link MacClient#reserve}. It reserves a coin of the right value, so that you
  * cannot accidentally promise a coin twice.
  *
- * @param payer the coin's holder
+ * @param signer the key that has signed. Its client is the payer, whose id {@code ClientRequests.ClientOf} returns
  * @param spend the coin and its receiver
  * @param deadlineMicros the agreed time at which the slip expires, in microseconds since the epoch
  * @param signature the payer's signature over the group's id and the other components
  */
-public record PaymentSlip(ClientId payer, Spend spend, long deadlineMicros, ByteString signature) {
+public record PaymentSlip(ClientId signer, Spend spend, long deadlineMicros, ByteString signature) {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra payment slip 1");
 
     /** Signs a slip without reserving its coin. Prefer {@link BlankSlip#payTo}, which signs only once. */
@@ -36,7 +36,7 @@ public record PaymentSlip(ClientId payer, Spend spend, long deadlineMicros, Byte
         return Digest.hasher()
                 .addSized(DOMAIN)
                 .add(group)
-                .add(payer.key())
+                .add(signer.key())
                 .add(spend.coin().serial())
                 .add(spend.hop())
                 .add(spend.receiver().key())
@@ -44,14 +44,14 @@ public record PaymentSlip(ClientId payer, Spend spend, long deadlineMicros, Byte
                 .digest();
     }
 
-    /** The only key that can redeem the slip. */
+    /** The only client that can redeem the slip. */
     public ClientId receiver() {
         return spend.receiver();
     }
 
-    /** Whether the payer signed it, for this group. */
+    /** Whether the {@link #signer} signed it, for this group. */
     public boolean isSigned(Digest group) {
-        return Ed25519.fastest().verify(payer, digest(group), signature);
+        return Ed25519.fastest().verify(signer, digest(group), signature);
     }
 
     boolean isValidAt(Instant time) {

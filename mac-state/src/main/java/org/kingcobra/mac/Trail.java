@@ -10,6 +10,8 @@ import org.kingcobra.bft.model.Digest;
  * A page of a coin's chain of custody, newest hop first. Where the coin was issued as change, the trail continues with
  * the largest coin that was handed in for it. To follow another source, ask for that source's trail.
  *
+ * <p>A reader's trail ends with the first payment from an account that it may not see. That hop is {@linkplain Hop#concealed concealed}.
+ *
  * <p>Each hop contains the hash of the hop before it, so no hop can be edited or removed unnoticed. To convince a third
  * party, ask for the first page with {@code Client.receipt}. The receipt proves the {@link #head}, and
  * {@link #reasonAgainst} verifies the rest offline.
@@ -34,10 +36,10 @@ public record Trail(CoinId coin, Digest head, List<Hop> hops, boolean isTruncate
 
     /** Whether this page reaches back to the mint. */
     public boolean isComplete() {
-        return !hops.isEmpty() && next().isEmpty();
+        return !hops.isEmpty() && hops.get(hops.size() - 1).payment().kind() == Payment.Kind.MINTED;
     }
 
-    /** The coin, payment and head with which the next page begins; empty at the mint, or if this page has no hops. */
+    /** The coin, payment and head with which the next page begins; empty at the mint, at a concealed hop, or if this page has no hops. */
     public Optional<Hop.Source> next() {
         return hops.isEmpty() ? Optional.empty() : hops.get(hops.size() - 1).sourceOf(coinAt(hops.size() - 1));
     }

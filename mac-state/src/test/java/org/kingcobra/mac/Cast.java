@@ -15,6 +15,7 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.Mount;
@@ -22,6 +23,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
@@ -82,6 +84,13 @@ final class Cast {
         return new Cast(configuration, mounts -> ServiceHarness.ofParties(List.of("mint", "alice", "bob"), 2, mounts));
     }
 
+    /** As {@link #ofParties}, but any key can be paid. */
+    static Cast ofPartiesServingAll(LedgerConfiguration configuration) {
+        Cast cast = ofParties(configuration);
+        cast.decide(authority -> authority.serve(ClientPolicy.OPEN));
+        return cast;
+    }
+
     /** Alice holds coins 1 and 2 of 10, and Bob coin 3 of 100. */
     static Cast withThreeCoins() {
         Cast cast = new Cast(CONFIGURATION);
@@ -133,6 +142,15 @@ final class Cast {
 
     void fund(Identity receiver, long amount) {
         done(MINT, new MintAmount(amount, receiver.id()));
+    }
+
+    /** Gives a client its second key. */
+    Identity replaceKey(Identity first) {
+        Identity next = ServiceHarness.identity("successor of " + first.id());
+        call(
+                first,
+                ClientRequests.ReplaceKey.signedBy(next, harness.client(first).groupId(), first.id()));
+        return next;
     }
 
     /** The mint and Alice approve. */
@@ -189,7 +207,8 @@ final class Cast {
     void assertBalances(long alice, long bob, long carol) {
         assertEquals(
                 List.of(alice, bob, carol),
-                Lists.transform(done(MINT, new BalancesOf(List.of(ALICE.id(), BOB.id(), CAROL.id()))), Balance::value));
+                Lists.transform(
+                        viaShop(MINT, new BalancesOf(List.of(ALICE.id(), BOB.id(), CAROL.id()))), Balance::value));
     }
 
     void audit() {

@@ -51,7 +51,7 @@ class DoubleSpendTest {
         DoubleSpend evidence = assertInstanceOf(
                         Redeemed.DoubleSpent.class, proven(REDEEM, receipt).orElseThrow())
                 .evidence();
-        assertEquals("", evidence.reasonAgainst(GROUP));
+        assertEquals("", evidence.reasonAgainst(GROUP, ALICE.id()));
         assertEquals(ALICE.id(), evidence.accused());
         assertEquals(List.of(new DoubleSpendAttempted(evidence)), cast.heard);
         return evidence;
@@ -79,7 +79,7 @@ class DoubleSpendTest {
         cast.done(BOB, new Retire(List.of(new CoinId(1))));
         DoubleSpend evidence = convictAlice();
         assertEquals(evidence, valid(DoubleSpend.decode(evidence.encode())));
-        assertNotEquals("", evidence.reasonAgainst(Digest.ZERO));
+        assertNotEquals("", evidence.reasonAgainst(Digest.ZERO, ALICE.id()));
         cast.assertBalances(10, 100, 0);
     }
 
@@ -106,7 +106,7 @@ class DoubleSpendTest {
         cast.viaShop(ALICE, new Pay(BOB.id(), 10));
         cast.refused(LedgerStatus.HOP_GONE_BY, CAROL, REDEEM);
         assertNotEquals(
-                "", new DoubleSpend(REDEEM.slip(), cast.ledger().hopsAfter(2).get(0)).reasonAgainst(GROUP));
+                "", new DoubleSpend(REDEEM.slip(), cast.ledger().hopsAfter(2).get(0)).reasonAgainst(GROUP, ALICE.id()));
     }
 
     @Test
@@ -159,7 +159,7 @@ class DoubleSpendTest {
                 redeem(ALICE, spend(1, 2, CAROL)).slip(),
                 redeem(BOB, spend(1, 0, CAROL)).slip(),
                 PaymentSlip.sign(GROUP, ALICE, spend(1, 0, CAROL), 1))) {
-            assertNotEquals("", new DoubleSpend(innocent, spent).reasonAgainst(GROUP));
+            assertNotEquals("", new DoubleSpend(innocent, spent).reasonAgainst(GROUP, innocent.signer()));
         }
     }
 

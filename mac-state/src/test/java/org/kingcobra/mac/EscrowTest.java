@@ -154,7 +154,7 @@ class EscrowTest {
                 0, cast.viaShop(CAROL, new Refund(cast.viaShop(CAROL, nothing).escrow())));
         EscrowId id = cast.viaShop(CAROL, nothing).escrow();
         cast.done(MINT, new RefundEscrows(SHOP, id.number(), id.number()));
-        assertEquals(List.of(), cast.call(BOB, new EscrowsOf(SHOP, 0)));
+        assertEquals(List.of(), cast.call(MINT, new EscrowsOf(SHOP, 0)).escrows());
         assertEquals(List.of(), cast.ledger().hopsAfter(2));
     }
 
@@ -162,7 +162,9 @@ class EscrowTest {
     void theMintRefundsTheRestOfAnEscrowAndTheServiceCannotPayItAgain() {
         EscrowId id = held();
         cast.viaShop(BOB, new ReleasePart(id, CAROL.id(), 7));
-        assertEquals(List.of(new EscrowState(id, BOB.id(), CAROL.id(), 30)), cast.call(ALICE, new EscrowsOf(SHOP, 0)));
+        assertEquals(
+                List.of(new EscrowState(id, BOB.id(), CAROL.id(), 30)),
+                cast.call(MINT, new EscrowsOf(SHOP, 0)).escrows());
         cast.refused(LedgerStatus.NOT_THE_MINT, BOB, new RefundEscrows(SHOP, 1, 1));
         cast.done(MINT, new RefundEscrows(SHOP, 1, 1));
 
@@ -185,8 +187,8 @@ class EscrowTest {
     void aLongRefundContinuesInStepsWithoutStorageAndSparesLaterEscrows() {
         Hold cent = new Hold(CAROL.id(), 1);
         cast.repeat(BOB, 60, (call, i) -> call.call(cent));
-        assertEquals(50, cast.call(BOB, new EscrowsOf(SHOP, 0)).size());
-        assertEquals(10, cast.call(BOB, new EscrowsOf(SHOP, 50)).size());
+        assertEquals(50, cast.call(MINT, new EscrowsOf(SHOP, 0)).escrows().size());
+        assertEquals(10, cast.call(MINT, new EscrowsOf(SHOP, 50)).escrows().size());
         cast.storage().limitTo(1);
         cast.done(MINT, new RefundEscrows(SHOP, 2, Long.MAX_VALUE));
         cast.assertBalances(20, 40 + 16, 0);
@@ -195,7 +197,7 @@ class EscrowTest {
         cast.harness.advance(Duration.ofSeconds(1));
         assertEquals(
                 List.of(new EscrowId(SHOP, 1), new EscrowId(SHOP, 61)),
-                Lists.transform(cast.call(BOB, new EscrowsOf(SHOP, 0)), EscrowState::id));
+                Lists.transform(cast.call(MINT, new EscrowsOf(SHOP, 0)).escrows(), EscrowState::id));
         cast.assertBalances(20, 98, 0);
     }
 }

@@ -200,7 +200,7 @@ class JointTransactionTest {
         PaymentSlip slip = PaymentSlip.sign(ServiceHarness.groupId(), ALICE, spend(1, 0, CAROL), DEADLINE);
         DoubleSpend evidence = ((Redeemed.DoubleSpent) cast.done(CAROL, new Redeem(slip))).evidence();
         assertEquals(ALICE.id(), evidence.accused());
-        assertEquals("", evidence.reasonAgainst(ServiceHarness.groupId()));
+        assertEquals("", evidence.reasonAgainst(ServiceHarness.groupId(), ALICE.id()));
     }
 
     @Test
@@ -272,7 +272,7 @@ class JointTransactionTest {
     @Test
     void theSignedBytesNeverChange() {
         assertEquals(
-                "1212ac44",
+                "c487fad3",
                 JointTransaction.of(Digest.ZERO, List.of(issuing(TEA, BOB, "order", 1), BOB_PAYS))
                         .id()
                         .abbreviated());

@@ -36,7 +36,7 @@ class MacClientTest {
     @Test
     void onlyTheReceiverGetsAHandleForTheCoin() {
         coin.move(BOB.id()).join().orThrow();
-        assertEquals(LedgerStatus.NOT_THE_OWNER, alice.receive(coin.id()).join().status());
+        assertEquals(CoreStatus.NOT_A_READER, alice.receive(coin.id()).join().status());
         assertEquals(
                 LedgerStatus.COIN_UNKNOWN, alice.receive(new CoinId(99)).join().status());
         MacCoin received = bob.receive(coin.id()).join().orThrow();

@@ -51,7 +51,7 @@ class MintTest {
     void coinsOfAnyValueGetConsecutiveSerialNumbers() {
         cast.refused(LedgerStatus.SERIAL_NOT_NEXT, MINT, new Mint(37, 2, CAROL.id(), 5));
         assertEquals(new Minted(new CoinId(4), 2), cast.done(MINT, new Mint(37, 2, CAROL.id(), 4)));
-        assertEquals(List.of(new Coin(4, 0, 37), new Coin(5, 0, 37)), cast.call(BOB, new HoldingsOf(CAROL.id())));
+        assertEquals(List.of(new Coin(4, 0, 37), new Coin(5, 0, 37)), cast.call(CAROL, new HoldingsOf(CAROL.id())));
     }
 
     @Test
@@ -76,7 +76,7 @@ class MintTest {
         for (CoinId coin : List.of(new CoinId(1), new CoinId(3))) {
             assertEquals(
                     List.of(new CoinState(Optional.empty(), 0, 0, CoinCondition.REAPED)),
-                    cast.call(BOB, new HoldersOf(List.of(coin))));
+                    cast.call(MINT, new HoldersOf(List.of(coin))));
             cast.refused(LedgerStatus.SERIAL_ALREADY_MINTED, MINT, new Mint(10, 1, BOB.id(), coin.serial()));
             cast.refused(LedgerStatus.COIN_RETIRED, ALICE, new Retire(List.of(coin)));
         }

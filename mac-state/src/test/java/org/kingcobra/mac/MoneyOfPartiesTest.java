@@ -16,17 +16,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
-import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -85,46 +86,44 @@ class MoneyOfPartiesTest {
 
     @Test
     void aPaymentToARevokedKeyIsRefused() {
-        MacClient payer = new MacClient(bolt);
         bolt.call(transfer(spend(4, 0, CLERK)));
         ofCedar.revoke(CLERK.id());
 
         assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, new Money.Pay(CLERK.id(), 10));
         assertTrue(decide(new LedgerCommands.Mint(10, 1, CLERK.id())).is(LedgerStatus.RECEIVER_REVOKED));
         assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, transfer(spend(5, 0, CLERK)));
-        assertEquals(40, payer.balance(CLERK.id()).join().orThrow());
+        assertEquals(40, new MacClient(cedar).balance(CLERK.id()).join().orThrow());
     }
 
     @Test
-    void onlyItsPartyCollectsFromARevokedKey() {
-        Money.Collect collect = new Money.Collect(CLERK.id());
-        assertRefused(LedgerStatus.NOT_COLLECTABLE, cedar, collect);
-        ofCedar.revoke(CLERK.id());
-        assertRefused(LedgerStatus.NOT_COLLECTABLE, bolt, collect);
-        assertTrue(decide(collect).is(LedgerStatus.NOT_COLLECTABLE));
-        assertEquals(30, cedar.call(collect));
-        assertEquals(0, cedar.call(collect));
+    void aLostPhoneLosesNoCoins() {
+        Identity lost = ServiceHarness.identity("lost phone");
+        Identity next = ServiceHarness.identity("new phone");
+        ofCedar.permit(lost, Permit.KeyRecovery.BY_PARTY);
+        bolt.call(new Money.Pay(lost.id(), 30));
+        EscrowId escrow = group.client(lost)
+                .call(new OpenEscrow(CLERK.id(), 10, Trades.DEADLINE))
+                .escrow();
+        ofCedar.revoke(lost.id());
+
+        cedar.call(ClientRequests.ReplaceKey.signedBy(next, cedar.groupId(), lost.id()));
+        ofCedar.permit(next, Permit.KeyRecovery.BY_PARTY);
+
+        assertRefused(CoreStatus.CLIENT_NOT_PERMITTED, group.client(lost), new Money.Pay(bolt.id(), 20));
+        assertEquals(
+                lost.id(), group.client(next).call(new Money.Pay(bolt.id(), 20)).from());
+        assertEquals(10, group.client(next).call(new Money.Release(escrow)));
     }
 
     @Test
-    void claimingAKeyGivesNoRightToItsCoins() {
-        ClientId cold = ServiceHarness.identity("in a safe").id();
-        bolt.call(new Money.Pay(cold, 10));
-        ofCedar.permit(cold);
-        ofCedar.revoke(cold);
-        assertRefused(LedgerStatus.NOT_COLLECTABLE, cedar, new Money.Collect(cold));
-        assertThrows(RefusedException.class, () -> ofCedar.permit(Money.account(TAG)));
-    }
-
-    @Test
-    void theAuthorityCollectsFromAPartyThatHasLeft() {
+    void aClientTakesItsCoinsAlongWhenItsPartyHasLeft() {
         assertThrows(
                 MoreApprovalsNeededException.class,
                 () -> ofCedar.expel("cedar", OptionalInt.empty(), /* mayLowerF= */ false));
         new GroupAuthority(bolt).expel("cedar", OptionalInt.empty(), /* mayLowerF= */ false);
         assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, new Money.Pay(cedar.id(), 10));
-        decide(new Money.Collect(CLERK.id())).orThrow();
-        assertEquals(30, group.service(LedgerService.class).balance(ClientId.AUTHORITY));
+        new GroupAuthority(bolt).permit(CLERK);
+        assertEquals(30, group.client(CLERK).call(new Money.Pay(bolt.id(), 30)).amount());
     }
 
     @Test
@@ -169,23 +168,49 @@ class MoneyOfPartiesTest {
     }
 
     @Test
-    void aOneKeyMintPassesToTheAuthorityWhenItsKeyLeavesIt() {
-        ServiceHarness owned = ServiceHarness.ofParties(
-                List.of("acme"),
-                1,
-                Ledger.mount(LedgerConfiguration.defaults(
-                        ServiceHarness.identity("acme").id(), 1_000)));
-        LedgerCommands.MintAmount mint = new LedgerCommands.MintAmount(10, CLERK.id());
+    void aPartyKeepsItsCoinsAndItsMintUnderANewKey() {
+        ClientId acme = ServiceHarness.identity("acme").id();
+        ServiceHarness owned =
+                ServiceHarness.ofParties(List.of("acme"), 1, Ledger.mount(LedgerConfiguration.defaults(acme, 1_000)));
+        LedgerCommands.MintAmount mint = new LedgerCommands.MintAmount(10, acme);
         Client old = owned.client("acme");
-        Client next = owned.client("renewed");
         old.call(mint);
-        new GroupAuthority(old).serve(ClientPolicy.OPEN);
+        new GroupAuthority(old).permit(CLERK);
+        Identity key = ServiceHarness.identity("renewed");
         new GroupAuthority(old)
                 .transferTo(
-                        Authority.ofParties(Map.of("acme", next.id()), 1),
-                        GroupAuthority.proveKey(old.groupId(), ServiceHarness.identity("renewed")));
+                        Authority.ofParties(Map.of("acme", key.id()), 1), GroupAuthority.proveKey(old.groupId(), key));
+        Client next = owned.client(key);
+
+        assertRefused(CoreStatus.CLIENT_NOT_PERMITTED, old, mint);
+        next.call(mint);
+        PaymentSlip slip = new MacClient(next)
+                .reserve(20, Trades.DEADLINE)
+                .join()
+                .orThrow()
+                .payTo(CLERK.id(), key);
+        assertTrue(owned.client(CLERK).call(new Redeem(slip)).isPaid());
+    }
+
+    @Test
+    void aOneKeyMintPassesToTheAuthorityWhenItsKeyLeavesIt() {
+        Identity owner = ServiceHarness.identity("owner");
+        Identity heir = ServiceHarness.identity("heir");
+        Genesis plain = ServiceHarness.genesis();
+        ServiceHarness owned = ServiceHarness.observed(
+                new Genesis(plain.nonce(), plain.replicas(), List.of(owner.id()), 1),
+                List.of(owner),
+                List.of(Ledger.mount(LedgerConfiguration.defaults(owner.id(), 1_000))),
+                new ServiceHarness.Observer() {});
+        LedgerCommands.MintAmount mint = new LedgerCommands.MintAmount(10, CLERK.id());
+        Client old = owned.client(owner);
+        old.call(mint);
+        new GroupAuthority(old).transferTo(Authority.of(heir.id()), GroupAuthority.proveKey(old.groupId(), heir));
+
         assertRefused(LedgerStatus.NOT_THE_MINT, old, mint);
-        new GroupAuthority(next).proposeRequest(NamedRequest.payloadOf(mint));
-        assertEquals(20, owned.service(LedgerService.class).balance(CLERK.id()));
+        assertTrue(new MacClient(old).balance(CLERK.id()).join().is(CoreStatus.NOT_A_READER));
+        new GroupAuthority(owned.client(heir)).proposeRequest(NamedRequest.payloadOf(mint));
+        assertEquals(
+                20, new MacClient(owned.client(heir)).balance(CLERK.id()).join().orThrow());
     }
 }

@@ -8,6 +8,7 @@ import static org.kingcobra.mac.Cast.BOB;
 import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.CONFIGURATION;
 import static org.kingcobra.mac.Cast.HOUR;
+import static org.kingcobra.mac.Cast.MINT;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
@@ -50,15 +51,15 @@ class StatementTest {
     }
 
     @Test
-    void aThirdPartyReadsNoReference() {
+    void theAuditingMintReadsNoReference() {
         cast.done(ALICE, new Pay(BOB.id(), 10, "secret"));
         for (Query<?> query : List.<Query<?>>of(
                 new StatementOf(BOB.id(), 0), new PaymentOf(3), new RecentPayments(Optional.empty(), 0))) {
             assertTrue(cast.call(BOB, query).toString().contains("secret"));
-            assertFalse(cast.call(CAROL, query).toString().contains("secret"));
+            assertFalse(cast.call(MINT, query).toString().contains("secret"));
         }
-        assertFalse(cast.call(CAROL, new HopsAfter(0)).toString().contains("secret"));
-        assertFalse(cast.call(CAROL, new TrailOf(new CoinId(1), 0)).toString().contains("secret"));
+        assertFalse(cast.call(MINT, new HopsAfter(0)).toString().contains("secret"));
+        assertFalse(cast.call(MINT, new TrailOf(new CoinId(1), 0)).toString().contains("secret"));
     }
 
     @Test
@@ -76,7 +77,8 @@ class StatementTest {
         assertFalse(first.hasGap() || second.hasGap());
         assertEquals(
                 Lists.transform(first.lines(), StatementLine::payment),
-                Lists.reverse(cast.call(BOB, new RecentPayments(Optional.of(BOB.id()), last + 1))));
+                Lists.reverse(cast.call(BOB, new RecentPayments(Optional.of(BOB.id()), last + 1))
+                        .payments()));
     }
 
     @Test

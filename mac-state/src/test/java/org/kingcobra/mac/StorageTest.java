@@ -52,7 +52,7 @@ import org.kingcobra.mac.Money.ReleasePart;
 class StorageTest {
     private static final int LIMIT_BYTES = 100_000;
 
-    private final Cast cast = Cast.ofParties(CONFIGURATION);
+    private final Cast cast = Cast.ofPartiesServingAll(CONFIGURATION);
 
     @BeforeEach
     void fundBothParties() {
@@ -183,7 +183,7 @@ class StorageTest {
         cast.harness.advance(Duration.ofSeconds(5));
 
         cast.refused(LedgerStatus.PAYMENT_UNKNOWN, ALICE, new PaymentOf(number));
-        assertEquals(new Statement(List.of(), 1, 5, true), cast.call(ALICE, new StatementOf(CAROL.id(), 0)));
+        assertEquals(new Statement(List.of(), 1, 5, true), cast.call(CAROL, new StatementOf(CAROL.id(), 0)));
         cast.viaShop(ALICE, new Release(escrow));
         cast.harness.advance(HOUR);
         cast.assertBalances(10_000, 9_988, 12);

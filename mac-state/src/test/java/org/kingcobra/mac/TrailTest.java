@@ -75,7 +75,7 @@ class TrailTest {
     void eachPageProvesTheNext() {
         cast.repeat(CAROL, Trail.HOPS_MAX, (call, i) -> call.call(new Pay(CAROL.id(), 10)));
         Hop.Source next = verified(OF_COIN).next().orElseThrow();
-        Trail rest = cast.call(BOB, new TrailOf(next.coin().id(), next.payment()));
+        Trail rest = cast.call(MINT, new TrailOf(next.coin().id(), next.payment()));
         assertEquals("", rest.reasonAgainst(next.digest()));
         assertEquals(3, rest.hops().size());
     }

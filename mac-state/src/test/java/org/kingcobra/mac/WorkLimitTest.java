@@ -49,7 +49,7 @@ class WorkLimitTest {
     /** The rest of the limit is for a larger ledger, whose entries lie in more blocks. */
     private static final long STEPS_MAX = EnvelopeWork.CLIENT_STEPS_MAX * 3 / 4;
 
-    private final Cast cast = Cast.ofParties(CONFIGURATION.withRetention(HOUR));
+    private final Cast cast = Cast.ofPartiesServingAll(CONFIGURATION.withRetention(HOUR));
 
     private void fillPurse(ClientId key) {
         int lacking = Ledger.COINS_MAX - cast.ledger().holdings(key).size();
@@ -146,7 +146,7 @@ class WorkLimitTest {
         }
         for (int i = 0; i < makers; i++) {
             Identity maker = ServiceHarness.identity("maker " + i);
-            new GroupAuthority(cast.harness.client(BOB)).permit(maker.id());
+            new GroupAuthority(cast.harness.client(BOB)).permit(maker);
             cast.call(MINT, new MintAmount(7, maker.id()));
             cast.call(maker, order(Side.BUY, 1));
             if (side == Side.BUY) {

@@ -4,6 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Lists;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +46,10 @@ public final class Arbiter {
     private static final Logger LOG = LoggerFactory.getLogger(Arbiter.class);
 
     private final Client client;
-    private final Digest secret;
+
+    /** The secret of the current key, and then those of former keys. */
+    private final List<Digest> secrets;
+
     private final Judge judge;
     private final CaseTurnRunner turns;
 
@@ -60,16 +65,19 @@ public final class Arbiter {
      * @param client a client whose key is on the roll
      * @param identity the client's own identity
      * @param judge decides each matter
+     * @param formerKeys replaced keys, whose sealed votes it reveals. If such a key is lost, it votes again once the case waits
      * @throws IllegalArgumentException if the identity is not the client's
      */
-    public Arbiter(Client client, Identity identity, Judge judge) {
+    public Arbiter(Client client, Identity identity, Judge judge, Identity... formerKeys) {
         checkArgument(
-                identity.id().equals(client.id()),
+                identity.id().equals(client.key()),
                 "expected the identity of %s, got that of %s",
-                client.id(),
+                client.key(),
                 identity.id());
         this.client = client;
-        this.secret = CaseTurnRunner.secret(identity);
+        this.secrets = Lists.asList(identity, formerKeys).stream()
+                .map(CaseTurnRunner::secret)
+                .toList();
         this.judge = judge;
         turns = new CaseTurnRunner(client, /* isArbiter= */ true, this::move);
     }
@@ -109,30 +117,37 @@ public final class Arbiter {
     }
 
     private Optional<Command<Done>> move(CourtCase open) {
-        int round = open.panels().size() - 1;
-        Digest salt = Digest.hasher()
-                .add(secret)
-                .add(open.seed())
-                .add(open.openedAt().toEpochMilli())
-                .add(round)
-                .digest();
         return switch (open.phase()) {
-            case SEAL, REVEAL, WAITING -> open.hasSealed(client.id()) ? reveal(open, salt) : seal(open, round, salt);
+            case SEAL -> seal(open);
+            case REVEAL -> reveal(open);
+            case WAITING -> reveal(open).or(() -> seal(open));
             case ANSWER, NONCE, ACCUSED_NONCE, APPEAL -> Optional.empty();
         };
     }
 
-    private Optional<Command<Done>> seal(CourtCase open, int round, Digest salt) {
-        Vote vote = Optional.ofNullable(votes.getIfPresent(salt)).orElseGet(() -> judge.judge(open.matter()));
-        votes.put(salt, vote);
-        return Optional.of(new SealVote(open.number(), round, Panel.seal(client.id(), vote, salt)));
+    private static Digest salt(Digest secret, CourtCase open) {
+        return Digest.hasher()
+                .add(secret)
+                .add(open.seed())
+                .add(open.openedAt().toEpochMilli())
+                .add(open.panels().size() - 1)
+                .digest();
     }
 
-    private Optional<Command<Done>> reveal(CourtCase open, Digest salt) {
+    private Optional<Command<Done>> seal(CourtCase open) {
+        Digest salt = salt(secrets.get(0), open);
+        Vote vote = Optional.ofNullable(votes.getIfPresent(salt)).orElseGet(() -> judge.judge(open.matter()));
+        votes.put(salt, vote);
+        return Optional.of(new SealVote(open.number(), open.panels().size() - 1, Panel.seal(client.id(), vote, salt)));
+    }
+
+    private Optional<Command<Done>> reveal(CourtCase open) {
         Optional<Digest> seal = open.panel().ballot(client.id()).orElseThrow().seal();
-        return Stream.of(Vote.values())
-                .filter(vote -> seal.equals(Optional.of(Panel.seal(client.id(), vote, salt))))
-                .findFirst()
-                .map(vote -> new RevealVote(open.number(), vote, salt));
+        return secrets.stream()
+                .map(secret -> salt(secret, open))
+                .<Command<Done>>flatMap(salt -> Stream.of(Vote.values())
+                        .filter(vote -> seal.equals(Optional.of(Panel.seal(client.id(), vote, salt))))
+                        .map(vote -> new RevealVote(open.number(), vote, salt)))
+                .findFirst();
     }
 }

@@ -25,7 +25,7 @@ import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
 
 /**
- * Reads the court's lists, page by page. Each page is a read of its own, so a list may mix two states of a busy court. Each
+ * Reads the client's view of the court's lists, page by page. Each page is a read of its own, so a list may mix two states of a busy court. Each
  * method waits, and throws as {@link Client#call} does.
  */
 public final class CourtReader {

@@ -18,6 +18,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
@@ -37,6 +38,7 @@ import org.kingcobra.market.internal.Poller;
  * It stores nothing, so it can restart at any time. {@code TypedMarket.serve} runs one for its seller.
  * A party that decides each step by hand calls {@link #contest} and {@link #proceed}, and sends {@link Concede} or
  * {@link Appeal} itself. This program never offers or accepts a split.
+ * If the key is replaced between a commitment and its nonce, that step times out, and all arbiters vote.
  *
  * <pre>{@code
  * public Verdict defend(long caseNumber) {
@@ -101,9 +103,9 @@ public final class Litigant {
     public Litigant(Client client, Identity identity, Policy policy) {
         this(client, CaseTurnRunner.secret(identity), policy, matter -> true);
         checkArgument(
-                identity.id().equals(client.id()),
+                identity.id().equals(client.key()),
                 "expected the identity of %s, got that of %s",
-                client.id(),
+                client.key(),
                 identity.id());
     }
 
@@ -236,11 +238,13 @@ public final class Litigant {
      */
     public CompletableFuture<Answer<Verdict>> untilVerdict(long caseNumber) {
         CompletableFuture<Answer<Verdict>> end = new CompletableFuture<>();
-        Client.Subscription verdicts = client.on(Verdict.class, verdict -> {
-            if (verdict.number() == caseNumber) {
-                end.complete(Answer.done(verdict));
-            }
-        });
+        CompletableFuture<Client.Subscription> verdicts = client.submit(new LookUpCase(caseNumber))
+                .thenApply(open -> client.on(
+                        Verdict.class, CourtCommands.subject(open.orThrow().matter()), verdict -> {
+                            if (verdict.number() == caseNumber) {
+                                end.complete(Answer.done(verdict));
+                            }
+                        }));
         Client.Subscription running = start();
         new Poller()
                 .now(
@@ -251,7 +255,7 @@ public final class Litigant {
                                         : client.submit(new LookUpVerdict(caseNumber))
                                                 .thenAccept(end::complete)));
         return end.whenComplete((verdict, failure) -> {
-            verdicts.close();
+            var unusedAsThePollReportsFailures = verdicts.thenAccept(Client.Subscription::close);
             running.close();
         });
     }

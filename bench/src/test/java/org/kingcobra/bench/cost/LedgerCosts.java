@@ -111,17 +111,18 @@ public final class LedgerCosts {
             .add(
                     "balances",
                     replica -> often(
-                            EVE, new BalancesOf(Collections.nCopies(LedgerQueries.ASKED_MAX, fullAccount(replica, 0)))))
+                            MINT,
+                            new BalancesOf(Collections.nCopies(LedgerQueries.ASKED_MAX, fullAccount(replica, 0)))))
             .add(
                     "holders",
                     replica -> often(
-                            EVE,
+                            MINT,
                             new HoldersOf(IntStream.range(0, LedgerQueries.ASKED_MAX / Ledger.COINS_MAX)
                                     .boxed()
                                     .flatMap(i -> fill(replica, key(i)).stream())
                                     .map(Coin::id)
                                     .toList())))
-            .add("holdings", replica -> often(EVE, new HoldingsOf(fullAccount(replica, 0))))
+            .add("holdings", replica -> often(MINT, new HoldingsOf(fullAccount(replica, 0))))
             .add("supply", replica -> often(EVE, new TotalSupply()))
             .add("statement", replica -> {
                 largestPayments(replica);
@@ -133,11 +134,11 @@ public final class LedgerCosts {
             })
             .add("hops", replica -> {
                 largestPayments(replica);
-                return often(BOB, new HopsAfter(0));
+                return often(EVE, new HopsAfter(0));
             })
             .add(
                     "trail",
-                    replica -> often(BOB, new TrailOf(largestPayments(replica).id(), 0)));
+                    replica -> often(EVE, new TrailOf(largestPayments(replica).id(), 0)));
 
     private LedgerCosts() {}
 

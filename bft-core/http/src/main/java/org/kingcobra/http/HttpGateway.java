@@ -24,6 +24,7 @@ import javax.net.ssl.SSLParameters;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.RefusedException;
@@ -204,8 +205,7 @@ public final class HttpGateway implements AutoCloseable {
         }
 
         /**
-         * Provides the group's configuration, so that callers can refer to clients by name instead of by public key. It
-         * also lets {@link #start} reject a client whose key belongs to the group's authority (its administrators).
+         * Provides the group's configuration, so that callers can refer to clients by name instead of by public key.
          *
          * @param config the contents of {@code group.yaml}
          * @return this builder
@@ -217,7 +217,7 @@ public final class HttpGateway implements AutoCloseable {
 
         /**
          * Restricts which services the gateway exposes. An unknown name only causes a warning, because an upgrade may
-         * add that service later.
+         * add that service later. A relay always carries the {@link ClientRequests}, and any other gateway never does.
          *
          * @param names the names of the services, or an empty collection for all typed services, which is the default
          * @return this builder
@@ -324,15 +324,20 @@ public final class HttpGateway implements AutoCloseable {
          *
          * @param client connects the gateway to the group; keep it open until the gateway is closed
          * @return the running gateway, which the caller must close
-         * @throws IllegalArgumentException if {@link #checkAccess} fails, or if the gateway would sign requests with an
-         *     authority key of the {@link #group}
+         * @throws IllegalArgumentException if {@link #checkAccess} fails, or if the gateway would sign requests with a
+         *     key of the authority or of a party, or would sign {@link ClientRequests}
          * @throws IOException if the port cannot be bound
          */
         public HttpGateway start(Client client) throws IOException {
             checkAccess();
+            boolean isAuthority = HttpApi.signsAsAuthority(client)
+                    || (group.isPresent() && group.get().chain().newest().isAuthorityKey(client.key()));
             checkArgument(
-                    isRelay || group.isEmpty() || !group.get().chain().newest().isAuthorityKey(client.id()),
+                    isRelay || !isAuthority,
                     "every HTTP caller would act as the authority: give the gateway another key");
+            checkArgument(
+                    isRelay || !services.contains(ClientRequests.NAME),
+                    "with the service clients, any HTTP caller could replace the gateway's key: start a relay");
             List<String> named = services;
             boolean commands = servesCommands;
             Predicate<ApiSchema.Entry> isServed = entry -> (commands || entry.kind() != ApiSchema.Kind.COMMAND)

@@ -1,19 +1,26 @@
 package org.kingcobra.spring;
 
+import com.google.common.collect.Maps;
 import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.ClientRequests.PermitOf;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.Charter;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.spring.KingCobraProperties.Mode;
 import org.slf4j.Logger;
@@ -31,8 +38,8 @@ import org.springframework.context.annotation.Lazy;
 final class EmbeddedConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedConfiguration.class);
 
-    /** The gateway signs with the application's key, so the authority must have another one. */
-    private Optional<Identity> authority = Optional.empty();
+    /** The gateway signs with the application's key, so the authority must have others. A single owner has an empty name. */
+    private final Map<String, Identity> governingKeys = new LinkedHashMap<>();
 
     /** The key lasts as long as the state, in which it may own things. */
     @Bean
@@ -45,23 +52,72 @@ final class EmbeddedConfiguration {
     @ConditionalOnMissingBean
     GroupOptions kingcobraGroupOptions(KingCobraProperties properties, ClientOptions client) {
         GroupOptions options = optionsOf(properties, client);
-        authority = options.folder()
-                .map(folder -> ApplicationKey.find(folder.path(), ApplicationKey.AUTHORITY_FILE))
+        List<String> parties = properties.embedded().parties();
+        if (parties.isEmpty()) {
+            Optional<Identity> owner = keyOf(options, ApplicationKey.AUTHORITY_FILE);
+            owner.ifPresent(key -> governingKeys.put("", key));
+            return owner.map(key -> options.withAuthority(key.id())).orElse(options);
+        } else if (parties.stream().filter(Charter::isName).distinct().count() < parties.size()) {
+            throw new SetupException(
+                    "A name in kingcobra.embedded.parties is malformed or repeated: " + parties + ".",
+                    "Give each party a lower-case letter, and then at most 31 such letters, digits or hyphens.");
+        }
+        for (String party : parties) {
+            String file = "party-" + party + ".p12";
+            Identity key = keyOf(options, file)
+                    .orElseThrow(() -> new SetupException(
+                            "The folder holds a group, but not the key " + file + ".",
+                            "Restore that file. To change kingcobra.embedded.parties, choose another folder."));
+            governingKeys.put(party, key);
+        }
+        return SetupException.checked(
+                "kingcobra.embedded.parties",
+                () -> options.withParties(
+                        Maps.transformValues(governingKeys, Identity::id), new GroupSize(parties.size()).quorum()));
+    }
+
+    private static Optional<Identity> keyOf(GroupOptions options, String file) {
+        return options.folder()
+                .map(folder -> ApplicationKey.find(folder.path(), file))
                 .orElseGet(() -> Optional.of(Identities.generate()));
-        return authority.map(key -> options.withAuthority(key.id())).orElse(options);
+    }
+
+    @Bean
+    @Lazy
+    EmbeddedAuthority kingcobraEmbeddedAuthority(ReplicaGroup group) {
+        if (governingKeys.isEmpty()) {
+            throw new SetupException(
+                    "The starter does not have the key of the embedded group's authority.",
+                    "Restore the file " + ApplicationKey.AUTHORITY_FILE
+                            + " in the group's folder, or the property kingcobra.embedded.parties."
+                            + " If you declare a GroupOptions bean, declare a GroupAuthority bean too.");
+        }
+        return new EmbeddedAuthority(group, governingKeys);
     }
 
     @Bean
     @Lazy
     @ConditionalOnMissingBean
-    GroupAuthority kingcobraAuthority(ReplicaGroup group) {
-        return new GroupAuthority(
-                group.client(
-                        authority.orElseThrow(
-                                () -> new SetupException(
-                                        "The starter does not have the key of the embedded group's authority.",
-                                        "Restore the file " + ApplicationKey.AUTHORITY_FILE
-                                                + " in the group's folder. If you declare a GroupOptions bean, declare a GroupAuthority bean too."))));
+    GroupAuthority kingcobraAuthority(EmbeddedAuthority all) {
+        return new GroupAuthority(all.client(ownParty()));
+    }
+
+    private String ownParty() {
+        return governingKeys.keySet().stream().findFirst().orElse("");
+    }
+
+    /** A key that was revoked stays revoked after a restart. */
+    private void permitOnce(Identity application, Client party) {
+        try {
+            if (party.call(new PermitOf(application.id())).isEmpty()) {
+                new GroupAuthority(party).permit(application);
+            }
+        } catch (RefusedException e) {
+            throw new SetupException(
+                    "The party " + ownParty() + " cannot permit the application's key: " + e.getMessage() + ".",
+                    "Keep the application's party first in kingcobra.embedded.parties.",
+                    e);
+        }
     }
 
     private static GroupOptions optionsOf(KingCobraProperties properties, ClientOptions client) {
@@ -97,7 +153,9 @@ final class EmbeddedConfiguration {
     ReplicaGroup kingcobraGroup(
             KingCobraProperties properties, GroupOptions options, Identity identity, ObjectProvider<Mount> services) {
         Mount[] mounts = ReplicaSettings.mounts(services, IdempotencyService::mount);
-        int replicas = properties.embedded().replicas();
+        int parties =
+                options.governingKeys().map(Authority::parties).map(Map::size).orElse(0);
+        int replicas = Optional.ofNullable(properties.embedded().replicas()).orElse(parties == 0 ? 4 : parties);
         ReplicaGroup group =
                 SetupException.checked("the Mount beans and the properties under kingcobra.embedded", () -> {
                     Mount.checkSettings(List.of(mounts), properties.embedded().settings());
@@ -120,7 +178,11 @@ final class EmbeddedConfiguration {
             ReplicaGroup group,
             Identity identity,
             GroupOptions options,
+            ObjectProvider<EmbeddedAuthority> authority,
             ObjectProvider<ObservationRegistry> observations) {
+        if (!ownParty().isEmpty()) {
+            permitOnce(identity, authority.getObject().client(ownParty()));
+        }
         return new DrainingClient(group.client(identity), options.client(), observations);
     }
 

@@ -61,13 +61,15 @@ public record KingCobraProperties(
     /**
      * The properties under {@code kingcobra.embedded}.
      *
-     * @param replicas The number of replicas. A group of 3f+1 tolerates f faulty ones.
+     * @param replicas The number of replicas. A group of 3f+1 tolerates f faulty ones. The default is 4, or one for each party.
      * @param folder The folder of the group's state and keys. Without it, the state is lost when the application stops.
+     * @param parties The names of the parties that govern the group. The application is a client of the first. The default is one owner.
      * @param settings The settings of the services, by name. A group on several machines has them in its group.yaml.
      */
     public record EmbeddedProperties(
-            @DefaultValue("4") int replicas,
+            @Nullable Integer replicas,
             @Nullable String folder,
+            @DefaultValue List<String> parties,
             @DefaultValue Map<String, String> settings) {}
 
     /**

@@ -13,7 +13,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The stored position of one projection. Each method is a transaction of its own. It is for one thread. */
+/** The stored position of one projection. Each read and advance is a transaction of its own. It is for one thread. */
 final class PositionRow {
     private static final Logger LOG = LoggerFactory.getLogger(PositionRow.class);
 
@@ -91,7 +91,8 @@ final class PositionRow {
         });
     }
 
-    private Optional<String> select() {
+    /** Reads the position, and begins no transaction. */
+    Optional<String> select() {
         return sql
                 .queryForList("select event_position from kingcobra_projection where name = ?", String.class, name)
                 .stream()

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
 import org.kingcobra.bft.Client;
 import org.slf4j.Logger;
@@ -18,8 +19,11 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.transaction.PlatformTransactionManager;
 
-/** Runs each {@link SqlProjection} bean on a thread of its own. The threads keep an application without a web server running. */
-final class Projections implements SmartLifecycle {
+/**
+ * Runs each {@link SqlProjection} bean on a thread of its own. The threads keep an application without a web server running.
+ * Inject this bean to {@linkplain #await wait for a projection}. It is thread-safe.
+ */
+public final class Projections implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(Projections.class);
 
     static final String THREAD_PREFIX = "kingcobra-projection-";
@@ -67,6 +71,26 @@ final class Projections implements SmartLifecycle {
             threads.add(thread);
             thread.start();
         }
+    }
+
+    /**
+     * Waits until a projection's tables reflect every command that was answered before this call (read-your-writes
+     * consistency). The command may come from any user or instance, and need not have published an event.
+     *
+     * @param name the name of a {@link SqlProjection} bean's projection
+     * @param timeout the longest wait, which a blocked call to the database can exceed
+     * @throws TimeoutException if the projection is still behind. The commands keep their effects
+     * @throws InterruptedException if the thread is interrupted
+     * @throws IllegalArgumentException if no projection has this name
+     * @throws IllegalStateException inside a transaction, whose snapshot could lack the new rows
+     */
+    public void await(String name, Duration timeout) throws InterruptedException, TimeoutException {
+        SqlProjection<?> projection = projections.stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("expected one of the projections " + names() + ", got " + name));
+        ProjectionBarrier.await(projection, client(), projection.database().orElseGet(this::primaryDatabase), timeout);
     }
 
     private Client client() {

@@ -3,6 +3,7 @@ package org.kingcobra.spring;
 import com.google.common.base.Throwables;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -65,6 +66,10 @@ final class Projector<E> implements AutoCloseable {
         follower = projection.follow(client);
         end = projection.follow(client);
         end.seekToNewest();
+    }
+
+    static boolean isPosition(String stored) {
+        return !List.of(OLDEST, NEWEST, LOAD).contains(stored);
     }
 
     String name() {

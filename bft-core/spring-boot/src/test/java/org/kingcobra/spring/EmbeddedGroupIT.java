@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.common.base.Throwables;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -59,10 +62,33 @@ class EmbeddedGroupIT {
     @TempDir
     Path folder;
 
-    private ConfigurableApplicationContext start() {
+    private ConfigurableApplicationContext start(String... parties) {
         return new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
-                .run("--kingcobra.embedded.folder=" + folder);
+                .run(
+                        "--kingcobra.embedded.folder=" + folder,
+                        "--kingcobra.embedded.parties=" + String.join(",", parties));
+    }
+
+    @Test
+    void partiesGovernTogetherAndARestartKeepsTheirDecisions() {
+        try (ConfigurableApplicationContext context = start("bolt", "acme")) {
+            GroupAuthority own = context.getBean(GroupAuthority.class);
+            assertEquals(List.of("bolt"), own.permits().map(Permit::party).toList());
+            assertThrows(MoreApprovalsNeededException.class, () -> own.call(new Refund(5)));
+            assertEquals(1, context.getBean(EmbeddedAuthority.class).govern("first", new Refund(1)));
+            own.revoke(context.getBean(Client.class).id());
+        }
+        Throwable changed = Throwables.getRootCause(assertThrows(RuntimeException.class, () -> start("bolt", "cedar")));
+        assertTrue(changed.toString().contains("party-cedar.p12"), changed::toString);
+
+        try (ConfigurableApplicationContext context = start("bolt", "acme")) {
+            GroupAuthority own = context.getBean(GroupAuthority.class);
+            assertEquals(1, context.getBean(EmbeddedAuthority.class).govern("first", new Refund(1)));
+            assertEquals(
+                    List.of(Permit.State.REVOKED),
+                    own.permits().map(Permit::state).toList());
+        }
     }
 
     @Test

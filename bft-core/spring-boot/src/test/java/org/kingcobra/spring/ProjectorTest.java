@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,6 +37,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The steps of a projection, in virtual time. Its table has no key, so a repeated event would show as a second row. */
 class ProjectorTest {
@@ -124,6 +126,64 @@ class ProjectorTest {
 
         assertFails(projector, "connection reset");
         assertProjects(projector, 1, 2);
+    }
+
+    /** Waits as an instance does whose own projector makes no step. */
+    private void awaitRows(Client group) throws InterruptedException, TimeoutException {
+        ProjectionBarrier.await(
+                SqlProjection.of("added", "tally", Tally.Added.class, event -> {}),
+                group,
+                new SqlProjection.Database(source, transactions),
+                Duration.ZERO);
+    }
+
+    @Test
+    void aWaitEndsOnlyWhenTheRowsOfEarlierCommandsAreCommitted() throws InterruptedException, TimeoutException {
+        assertThrows(TimeoutException.class, () -> awaitRows(client));
+        Projector<?> projector = projector(client, transactions);
+        assertProjects(projector, 1, 2);
+        assertFalse(client.submit(new Tally.Add(0)).join().isDone());
+        awaitRows(client);
+
+        add(client, 3, 3);
+        assertThrows(TimeoutException.class, () -> awaitRows(client));
+        assertProjects(projector, 1, 2, 3);
+        awaitRows(client);
+
+        sql.update("update kingcobra_projection set event_position = 'load'");
+        assertThrows(TimeoutException.class, () -> awaitRows(client));
+    }
+
+    @Test
+    void aWaitEndsAfterEventsThatTheProjectionCannotSee() throws InterruptedException, TimeoutException {
+        Client hidden = ServiceHarness.with(Services.mount("tally", service -> {
+                    service.event(Tally.Added.class, (subject, reader) -> false);
+                    service.event(Paid.class);
+                    service.retainEvents(10, 1 << 20);
+                    service.command(Tally.Add.class, (add, call) -> {
+                        call.publish("secret", new Tally.Added(add.amount()));
+                        call.publish(new Paid());
+                        return 0L;
+                    });
+                    return service;
+                }))
+                .client("shop");
+        Projector<?> projector = projector(hidden, transactions);
+        assertProjects(projector);
+        awaitRows(hidden);
+
+        add(hidden, 1, 1);
+        assertProjects(projector);
+        awaitRows(hidden);
+    }
+
+    @Test
+    void aWaitTrustsNeitherAnotherGroupNorAnOpenTransaction() throws InterruptedException {
+        assertProjects(projector(client, transactions), 1, 2);
+
+        assertThrows(TimeoutException.class, () -> awaitRows(newGroup("another shop")));
+        new TransactionTemplate(transactions)
+                .executeWithoutResult(unused -> assertThrows(IllegalStateException.class, () -> awaitRows(client)));
     }
 
     @Test

@@ -136,7 +136,8 @@ class StarterIT {
         @Override
         public void destroy() {
             IntStream.range(0, 100).forEach(each -> {
-                var unused = client.submit(new Tally.Add(100));
+                Client sender = each < 50 ? client : client.as(Identities.generate());
+                var unused = sender.submit(new Tally.Add(100));
             });
         }
     }
@@ -286,7 +287,7 @@ class StarterIT {
 
         assertEquals("200 '1'", send(add("http", application, "first")));
         assertEquals("200 '1'", send(add("http", application, "first")));
-        assertEquals(3, client.call(new Tally.Add(2)));
+        assertEquals(3, client.as(Identities.generate()).call(new Tally.Add(2)));
         assertThrows(RefusedException.class, () -> client.call(new Tally.Add(0)));
 
         awaitActuator(application, "health/kingcobra", "'UP'", "'3':'ready'");

@@ -17,4 +17,9 @@ public interface SignatureCheck {
     default boolean verify(ClientId signer, Digest digest, ByteString signature) {
         return verify(signer, digest.bytes(), signature);
     }
+
+    /** The same check for a key that has made a valid signature before. It may skip the test of the key, which costs more than the rest. */
+    default boolean verifyWithProvenKey(ClientId signer, ByteString message, ByteString signature) {
+        return verify(signer, message, signature);
+    }
 }

@@ -400,6 +400,8 @@ public final class EventFollower<E> implements AutoCloseable {
             for (String topic : query.topics().subList(0, typesByName.size())) {
                 subscriptions.add(client.subscribe(topic, event -> pushes.offer(true), gap -> pushes.offer(true)));
             }
+        } catch (UnsupportedOperationException e) {
+            LOG.debug("the follower of {} polls, because it reads as the user of a portal", service, e);
         } catch (IllegalArgumentException | IllegalStateException e) {
             LOG.warn(
                     "the follower of {} receives no notifications, so events arrive up to a second late:" + " {}",

@@ -13,7 +13,6 @@ import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.UpgradeProto;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 
 /** The payloads of a group's authority, for service {@link #TAG}. {@code GroupAuthority} submits and explains them. */
 public final class AuthorityCommands {
@@ -211,31 +210,6 @@ public final class AuthorityCommands {
                 .setClientPolicy(ClientPolicyProto.newBuilder().setRestricted(policy == ClientPolicy.LISTED)));
     }
 
-    /** Puts a client on the list of permitted clients. */
-    public static Command permit(ClientId client) {
-        return new Command(AuthorityCommandProto.newBuilder().setPermit(client.key()));
-    }
-
-    /** A party's permit, with the client's signature of {@link #consentTo}. It binds the key to the party for good. */
-    public static Command permit(ClientId client, ByteString consent) {
-        return new Command(
-                AuthorityCommandProto.newBuilder().setPermit(client.key()).setConsent(consent));
-    }
-
-    /** The digest that a client signs to join the party that governs with this key. */
-    public static Digest consentTo(Digest group, ClientId partyKey) {
-        return Digest.hasher()
-                .addSized(ByteString.copyFromUtf8("kingcobra permit 1"))
-                .add(group)
-                .add(partyKey.key())
-                .digest();
-    }
-
-    /** Takes back some permits of the sending party's former keys from a batch on, and answers with their number. Repeat it until that is 0. */
-    public static Command dropPermitsSince(long batch) {
-        return new Command(AuthorityCommandProto.newBuilder().setDropPermitsSince(batch));
-    }
-
     /** Removes the entries of a map that are charged to a party that has left. */
     public static Command freeStorage(String party, String service, String map) {
         return new Command(AuthorityCommandProto.newBuilder()
@@ -255,22 +229,9 @@ public final class AuthorityCommands {
         return new Command(AuthorityCommandProto.newBuilder().setLiftSuspension(party));
     }
 
-    /** Asks for the sending party's permits after a key, or for its first ones, as a command or as a read. */
-    public static ByteString permitsAfter(Optional<ClientId> last) {
-        return CoreCommandProto.newBuilder()
-                .setPermitsAfter(last.map(ClientId::key).orElse(ByteString.EMPTY))
-                .build()
-                .toByteString();
-    }
-
     /** Asks what each party uses, as a command or as a read. Only a party's own key may. */
     public static ByteString partyUsage() {
         return CoreCommandProto.newBuilder().setPartyUsage(true).build().toByteString();
-    }
-
-    /** Takes a client off the list of permitted clients. */
-    public static Command revoke(ClientId client) {
-        return new Command(AuthorityCommandProto.newBuilder().setRevoke(client.key()));
     }
 
     /** Orders a service to switch to a version that a quorum has announced. */

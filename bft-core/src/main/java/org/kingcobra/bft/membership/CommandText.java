@@ -22,16 +22,12 @@ final class CommandText {
             case RECONFIGURE -> of(command.getReconfigure());
             case CLIENT_POLICY ->
                 command.getClientPolicy().getRestricted() ? "serve only the permitted clients" : "serve every client";
-            case PERMIT -> "permit the client " + hex(command.getPermit());
-            case REVOKE ->
-                "revoke the client " + hex(command.getRevoke()) + ", and ban it permanently if it belongs to a party";
             case AUTHORITY -> ofTransfer(command);
             case FREE_STORAGE ->
                 SafeText.line("delete all that " + command.getFreeStorage().getParty()
                         + " has created or last enlarged in the map "
                         + command.getFreeStorage().getMap() + " of "
                         + command.getFreeStorage().getService());
-            case DROP_PERMITS_SINCE -> "drop the sender's permits since batch " + command.getDropPermitsSince();
             case SUSPEND -> "suspend the clients of " + SafeText.line(command.getSuspend());
             case LIFT_SUSPENSION -> "lift the suspension of " + SafeText.line(command.getLiftSuspension());
             case UPGRADE ->

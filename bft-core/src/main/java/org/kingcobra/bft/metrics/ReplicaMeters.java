@@ -140,7 +140,7 @@ public final class ReplicaMeters implements MeterBinder {
     }
 
     private void bindParty(MeterRegistry registry, String party) {
-        bindUsage(registry, party, "keys", "Client keys of a party", PartyUsage::keys);
+        bindUsage(registry, party, "keys", "Clients of a party", PartyUsage::clients);
         bindUsage(registry, party, "stored.bytes", "Bytes that a party stores", PartyUsage::storedBytes);
         bindUsage(registry, party, "ordered.bytes", "Ordered bytes that a party has signed", PartyUsage::orderedBytes);
         bindUsage(

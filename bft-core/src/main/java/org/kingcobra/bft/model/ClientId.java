@@ -9,7 +9,8 @@ import org.kingcobra.bft.internal.util.ByteStrings;
 
 /**
  * Identifies a client, sensor or replica by its Ed25519 public key. Services use it for access control, and can store
- * it as the owner of data. Ids are immutable and thread-safe, and sort by their unsigned bytes.
+ * it as the owner of data: a client keeps the id of its first key when that key is replaced.
+ * Ids are immutable and thread-safe, and sort by their unsigned bytes.
  *
  * @param key the raw public key, of {@link #BYTES} bytes
  */

@@ -19,6 +19,7 @@ import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.KeyCodec;
+import org.kingcobra.bft.internal.typed.StorageQuota;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.WorkMeter;
@@ -94,7 +95,6 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
     ServiceIndex(
             ServiceMap<K, V> map, String name, int since, Class<I> type, Function<? super V, ? extends I> function) {
-        super(KeyBounds.ALL, /* isReversed= */ false);
         this.map = map;
         this.state = map.state();
         this.name = map.name() + "." + name;
@@ -146,7 +146,39 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
      */
     public MapRange<K, V> withKey(I indexKey) {
         SortKey shared = sortKey(indexKey);
-        return new Part<>(new UnderOneKey(shared), KeyBounds.ALL.under(shared), /* isReversed= */ false);
+        return new Part<>(
+                new UnderOneKey(shared),
+                KeyBounds.ALL.under(shared),
+                /* isReversed= */ false,
+                /* endsBeforeIndexKey= */ false);
+    }
+
+    /**
+     * Continues a page in ascending order, also among equal index keys (keyset pagination). The last entry of the
+     * previous page need not exist any more.
+     *
+     * @param indexKey the index key that this entry had
+     * @param mapKey its key in the map
+     * @return a live view of the entries after that position, which further bounds can narrow
+     */
+    public MapRange<I, Map.Entry<K, V>> after(I indexKey, K mapKey) {
+        return within(KeyBounds.from(positionOf(indexKey, mapKey).next()));
+    }
+
+    /**
+     * Continues a page in descending order, as {@code before(indexKey, mapKey).reversed()}. The last entry of the
+     * previous page need not exist any more.
+     *
+     * @param indexKey the index key that this entry had
+     * @param mapKey its key in the map
+     * @return a live view of the entries before that position, which further bounds can narrow
+     */
+    public MapRange<I, Map.Entry<K, V>> before(I indexKey, K mapKey) {
+        return within(KeyBounds.before(positionOf(indexKey, mapKey)));
+    }
+
+    private SortKey positionOf(I indexKey, K mapKey) {
+        return sortKey(indexKey).followedBy(map.sortKey(mapKey));
     }
 
     /**
@@ -350,6 +382,11 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         @Override
         public SortKey boundOf(I indexKey) {
             return sortKey(indexKey);
+        }
+
+        @Override
+        public boolean hasIndexKeys() {
+            return true;
         }
 
         @Override

@@ -91,6 +91,11 @@ public final class StorageBudget {
         users.add(new User(space, space.name() + suffix, bytes, capacityBytes, heldBy));
     }
 
+    /** Stops counting a space. */
+    public void unregister(StateSpace space) {
+        users.removeIf(user -> user.space.equals(space));
+    }
+
     /** The bytes that all services store. */
     public long usedBytes() {
         long used = 0;

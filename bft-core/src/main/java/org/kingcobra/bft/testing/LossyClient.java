@@ -32,8 +32,9 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.UserRequest;
+import org.kingcobra.bft.internal.runtime.UserClient;
 import org.kingcobra.bft.internal.util.CallFuture;
 import org.kingcobra.bft.internal.util.VirtualTime;
 import org.kingcobra.bft.model.ClientId;
@@ -69,6 +70,7 @@ final class LossyClient implements Client, VirtualTime {
     private final Client direct;
     private final ClientInstance self;
     private final EnvelopeSigner signer;
+    private final UserClient.Portal portal;
     private final long timeoutMicros;
 
     /** By number: the operations that are in flight, or have timed out. */
@@ -87,6 +89,7 @@ final class LossyClient implements Client, VirtualTime {
         this.direct = harness.client(identity);
         this.self = new ClientInstance(identity.id(), harness.newInstance());
         this.signer = new EnvelopeSigner(direct.groupId(), identity, self.id());
+        this.portal = harness.portal(this, ~self.id());
         this.timeoutMicros = faults.settings().timeoutMicros();
         this.nextNumber = Limits.freshOperation(harness.sequence());
     }
@@ -94,6 +97,32 @@ final class LossyClient implements Client, VirtualTime {
     @Override
     public ClientId id() {
         return direct.id();
+    }
+
+    @Override
+    public ClientId key() {
+        return direct.key();
+    }
+
+    @Override
+    public Client as(Identity user) {
+        return new LossyUser(user);
+    }
+
+    private final class LossyUser extends UserClient implements VirtualTime {
+        LossyUser(Identity user) {
+            super(LossyClient.this.portal, user);
+        }
+
+        @Override
+        public long nanoTime() {
+            return LossyClient.this.nanoTime();
+        }
+
+        @Override
+        public void await(BooleanSupplier condition, long timeoutNanos) {
+            LossyClient.this.await(condition, timeoutNanos);
+        }
     }
 
     @Override
@@ -159,7 +188,8 @@ final class LossyClient implements Client, VirtualTime {
 
     @Override
     public Receipt<ByteString> readReceipt(int service, ByteString query) {
-        return requireNonNull(finish(CoreCommands.TAG, CoreCommands.read(service, query), Mode.READ_RECEIPT).receipt);
+        RequestedOperation ordered = UserRequest.ordered(service, query);
+        return requireNonNull(finish(ordered.service(), ordered.payload(), Mode.READ_RECEIPT).receipt);
     }
 
     private CompletableFuture<Reply> handOut(CompletableFuture<Reply> future) {
@@ -318,8 +348,9 @@ final class LossyClient implements Client, VirtualTime {
                 throw scheduler.fail(new AssertionError("the clients have sent " + REQUESTS_MAX
                         + " requests: look for an endless loop, or split the test"));
             }
-            NetworkFaults.Trip trip = faults.nextTrip(() ->
-                    name + (hasTimedOut ? " retry of " : " ") + describe(operation.service(), operation.payload()));
+            RequestedOperation request = UserRequest.unwrap(operation);
+            NetworkFaults.Trip trip = faults.nextTrip(
+                    () -> name + (hasTimedOut ? " retry of " : " ") + describe(request.service(), request.payload()));
             timeout = scheduler.schedule(timeoutMicros, this::timeOut);
             travel(trip.requestMicros(), () -> arrive(trip));
         }

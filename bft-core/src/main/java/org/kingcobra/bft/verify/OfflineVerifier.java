@@ -8,14 +8,14 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.EnvelopeBody;
-import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -26,7 +26,8 @@ import org.kingcobra.bft.model.Genesis;
 /** Checks signed commands and replies against a group's configurations. The checks are pure and accept any bytes. */
 public final class OfflineVerifier {
     /**
-     * A command that its client has signed for this group. Two different commands with equal operation ids are an
+     * A command that a key has signed for this group, perhaps after that key was replaced. The operation has the key, and
+     * not its client's id. Two different commands with equal operation ids are an
      * equivocation. Equal numbers alone are not, because each instance of a key has numbers of its own.
      */
     public record SignedCommand(OperationId operation, int service, ByteString payload) {}
@@ -61,20 +62,6 @@ public final class OfflineVerifier {
         this.signatures = signatures;
     }
 
-    /**
-     * The id of the group that executes a command. A replica executes only envelopes that name its group.
-     *
-     * @throws IllegalStateException if the command's origin is not an envelope
-     */
-    public static Digest groupOf(Ordered command) {
-        try {
-            SignedEnvelope envelope = SignedEnvelope.parseFrom(command.origin().envelope());
-            return new Digest(EnvelopeBody.parseFrom(envelope.getBody()).getGroup());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected a command in the envelope that brought it", e);
-        }
-    }
-
     /** The command that an origin proves; empty if the envelope is invalid or has no such operation. */
     public Optional<SignedCommand> command(Ordered.Origin origin) {
         int index = origin.operationIndex();
@@ -82,10 +69,16 @@ public final class OfflineVerifier {
                 .check(origin.envelope())
                 .toOptional()
                 .filter(envelope -> index >= 0 && index < envelope.operations().size())
-                .map(envelope -> new SignedCommand(
-                        envelope.operationId(index),
-                        envelope.operations().get(index).service(),
-                        envelope.operations().get(index).payload()));
+                .map(envelope -> {
+                    RequestedOperation sent = envelope.operations().get(index);
+                    Optional<UserRequest> user =
+                            UserRequest.verify(chain.groupId(), envelope.client(), sent, signatures);
+                    RequestedOperation asked = user.map(UserRequest::operation).orElse(sent);
+                    return new SignedCommand(
+                            user.map(UserRequest::id).orElse(envelope.operationId(index)),
+                            asked.service(),
+                            asked.payload());
+                });
     }
 
     /** Checks a signed reply, as a {@link org.kingcobra.bft.ReplicaFault} holds it; empty if no replica signed it. */

@@ -19,6 +19,7 @@ import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.receipt.BatchEntry;
@@ -119,10 +120,13 @@ final class ProofCheck {
                     throw new IllegalArgumentException("its request is invalid: " + reason);
                 });
         Reply reply = reply(envelope, entry.leaf());
-        RequestedOperation asked = envelope.operations().get(0);
+        RequestedOperation sent = envelope.operations().get(0);
+        Optional<UserRequest> user = UserRequest.verify(chain.groupId(), envelope.client(), sent, signatures)
+                .filter(unused -> !UserRequest.refusesDelivery(reply));
+        RequestedOperation asked = user.map(UserRequest::operation).orElse(sent);
         Optional<RequestedOperation> query = query(asked);
         Proven.Answered claim = unwrapped(new Proven.Answered(
-                envelope.operationId(0),
+                user.map(UserRequest::id).orElse(envelope.operationId(0)),
                 Optional.of(Leaf.parseFrom(entry.leaf()).getReply().getParty()).filter(party -> !party.isEmpty()),
                 query.orElse(asked),
                 query.isPresent(),

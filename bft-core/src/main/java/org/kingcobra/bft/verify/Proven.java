@@ -44,7 +44,7 @@ public sealed interface Proven {
     /**
      * A quorum has signed that the group executed a request, with this reply. For a command under a request id, the request
      * and the reply are those of the command itself.
-     *
+     * @param operation has the key that signed. It is the client's id only if it is that client's first key
      * @param party the caller's in the signed batch; empty if it had none
      * @param request for a typed service its tag is {@code NamedRequest.TAG}, and {@code NamedRequest.decode} reads it
      * @param isQuery whether the request was a read, which changed nothing

@@ -78,13 +78,13 @@ class UntrustedClientsIT {
             var refusal = assertThrows(
                     ClientNotPermittedException.class, () -> client.execute(Chronicle.TAG, Chronicle.time()));
             assertTrue(String.valueOf(refusal.getMessage())
-                    .contains("govern permit " + outsider.id().abbreviated()));
+                    .matches("(?s).*" + outsider.id().abbreviated() + ".*consent.*govern permit.*"));
             assertThrows(ClientNotPermittedException.class, client::awaitConnected);
         }
         try (Intruder monitor = connect(outsider, Lane.MONITOR_LANE)) {
             assertTrue(monitor.isServed());
         }
-        authority.permit(outsider.id());
+        authority.permit(outsider);
         try (Client client = Clients.connect(config, outsider)) {
             assertTrue(client.execute(Chronicle.TAG, Chronicle.time()).isDone());
         }
@@ -166,7 +166,7 @@ class UntrustedClientsIT {
 
     private Identity listed() {
         Identity key = Identities.generate();
-        authority.permit(key.id());
+        authority.permit(key);
         return key;
     }
 

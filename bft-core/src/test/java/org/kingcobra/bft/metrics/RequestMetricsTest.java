@@ -140,7 +140,7 @@ class RequestMetricsTest {
         for (long among : new long[] {4, -1, 0}) {
             client.submit(new Share(among)).join();
             client.call(new ExecuteOnce("id" + among, NamedRequest.TAG, NamedRequest.payloadOf(new Share(among))));
-            client.submit(new Preview(among)).join();
+            client.as(Identities.generate()).submit(new Preview(among)).join();
         }
         for (String outcome : List.of("ok", "refused", "failed")) {
             for (String name : List.of("kingcobra.requests", "kingcobra.client.requests")) {

@@ -86,7 +86,7 @@ class InvocationTest {
 
     @Test
     void theClientsOfOnePartyShareAQuotaAccount() {
-        acme.permit(clerk);
+        acme.permit(ServiceHarness.identity("clerk"));
         assertEquals(as("acme", Invocation::quotaAccount), as("clerk", Invocation::quotaAccount));
         assertNotEquals(as("bolt", Invocation::quotaAccount), as("clerk", Invocation::quotaAccount));
     }
@@ -94,7 +94,7 @@ class InvocationTest {
     @Test
     void onlyAKeyThatHasLostItsPermitIsRevoked() {
         assertEquals(false, as("bolt", call -> call.isRevoked(clerk)));
-        acme.permit(clerk);
+        acme.permit(ServiceHarness.identity("clerk"));
         assertEquals(false, as("bolt", call -> call.isRevoked(clerk)));
         acme.revoke(clerk);
         assertEquals(true, as("bolt", call -> call.isRevoked(clerk)));

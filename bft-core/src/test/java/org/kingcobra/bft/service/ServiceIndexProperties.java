@@ -174,8 +174,12 @@ class ServiceIndexProperties {
             MapRange<K, V> range, List<K> bounds, List<Map.Entry<K, V>> all) {
         for (K bound : bounds) {
             assertRange(range.from(bound), all, key -> key.compareTo(bound) >= 0);
-            assertRange(range.after(bound), all, key -> key.compareTo(bound) > 0);
-            assertRange(range.before(bound), all, key -> key.compareTo(bound) < 0);
+            assertRange(range.greaterThan(bound), all, key -> key.compareTo(bound) > 0);
+            assertRange(range.lessThan(bound), all, key -> key.compareTo(bound) < 0);
+            if (!(range instanceof ServiceIndex)) {
+                assertRange(range.after(bound), all, key -> key.compareTo(bound) > 0);
+                assertRange(range.before(bound), all, key -> key.compareTo(bound) < 0);
+            }
             assertRange(range.upTo(bound), all, key -> key.compareTo(bound) <= 0);
         }
     }

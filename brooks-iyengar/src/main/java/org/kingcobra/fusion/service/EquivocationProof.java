@@ -14,8 +14,8 @@ import org.kingcobra.bft.schema.RecordCodec;
  * <p>Submitting two readings to the group is not equivocation, because the group refuses the second and nobody is
  * deceived. See {@code docs/explanation/fusion.md}, section 7, class 1.
  *
- * <p>Anyone can verify the signature on the receiver's reading offline. The submitted reading is attested only by the
- * group, so trust a proof only if it comes from {@link FusionService}.
+ * <p>Anyone can verify the signature on the receiver's reading offline. The submitted reading and the client of the
+ * signing key are attested only by the group, so trust a proof only if it comes from {@link FusionService}.
  *
  * <p>The proof does not depend on how the reading reached the group. If another service or a timer submitted it for the
  * sensor, {@link FusionClient#sign} signs that same reading. An honest sensor therefore cannot incriminate itself.
@@ -26,9 +26,9 @@ import org.kingcobra.bft.schema.RecordCodec;
 public record EquivocationProof(SignedReading told, long orderedLo, long orderedHi) {
     private static final RecordCodec<EquivocationProof> CODEC = RecordCodec.of(EquivocationProof.class);
 
-    /** Whether the accused signed a reading for this group that differs from the ordered one. */
-    public boolean isAgainst(ClientId accused, Digest group, SignatureCheck signatures) {
-        return differs() && told.sensor().equals(accused) && told.isSigned(group, signatures);
+    /** Whether this key signed a reading for this group that differs from the ordered one. */
+    public boolean isAgainst(ClientId key, Digest group, SignatureCheck signatures) {
+        return differs() && told.signer().equals(key) && told.isSigned(group, signatures);
     }
 
     private boolean differs() {

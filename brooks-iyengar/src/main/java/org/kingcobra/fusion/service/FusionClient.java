@@ -40,7 +40,7 @@ public final class FusionClient {
      */
     public CompletableFuture<Answer<SignedReading>> sign(
             Identity sensor, Digest group, ClientId receiver, FusionConfig config, Reading reading) {
-        checkArgument(sensor.id().equals(client.id()), "expected the identity of client %s", client.id());
+        checkArgument(sensor.id().equals(client.key()), "expected the identity of client %s", client.id());
         return client.submit(new SubmitReadings(config, List.of(reading)))
                 .thenCompose(submitted -> counted(config, reading, submitted))
                 .thenApply(answer -> answer.map(counted -> SignedReading.of(sensor, group, receiver, config, counted)));

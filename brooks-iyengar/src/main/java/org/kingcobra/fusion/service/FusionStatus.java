@@ -76,7 +76,10 @@ public enum FusionStatus {
     /** A channel needs at least one sensor that is not excluded. */
     NO_SENSOR_LEFT,
     /** The half-width is finer than the channel's scale, or too large for it. */
-    HALF_WIDTH_OUT_OF_RANGE;
+    HALF_WIDTH_OUT_OF_RANGE,
+
+    /** The key that signed the reading was replaced or revoked, so its signature neither counts nor accuses the sensor. */
+    SIGNER_REVOKED;
 
     /** Refuses a command, for its gravest reason, unless one of its readings or rounds has taken effect. */
     static void requireEffect(List<FusionStatus> outcomes) {

@@ -13,10 +13,11 @@ import org.kingcobra.bft.schema.RecordCodec;
  * submits a different reading to the group, the receiver can prove the equivocation with
  * {@link FusionRequests.ShowReading}.
  *
+ * @param signer the key that has signed. Its client is the sensor, whose id {@code ClientRequests.ClientOf} returns
  * @param rules the digest of the configuration under which it was read
  */
 public record SignedReading(
-        ClientId sensor, ClientId receiver, String channel, Digest rules, Reading reading, ByteString signature) {
+        ClientId signer, ClientId receiver, String channel, Digest rules, Reading reading, ByteString signature) {
     private static final RecordCodec<SignedReading> CODEC = RecordCodec.of(SignedReading.class);
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra reading to one receiver 1");
@@ -36,9 +37,9 @@ public record SignedReading(
                 sensor.id(), receiver, config.channel(), config.digest(), reading, sensor.sign(signed));
     }
 
-    /** Whether the sensor signed this for the group with this id. Anybody can verify this offline. */
+    /** Whether the {@link #signer} signed this for the group with this id. Anybody can verify this offline. */
     public boolean isSigned(Digest group, SignatureCheck signatures) {
-        return signatures.verify(sensor, digest(group, sensor, receiver, rules, reading), signature);
+        return signatures.verify(signer, digest(group, signer, receiver, rules, reading), signature);
     }
 
     public ByteString encode() {
@@ -51,11 +52,11 @@ public record SignedReading(
     }
 
     /** The digest of the rules covers the channel's name. */
-    private static Digest digest(Digest group, ClientId sensor, ClientId receiver, Digest rules, Reading reading) {
+    private static Digest digest(Digest group, ClientId signer, ClientId receiver, Digest rules, Reading reading) {
         return Digest.hasher()
                 .addSized(DOMAIN)
                 .add(group)
-                .add(sensor.key())
+                .add(signer.key())
                 .add(receiver.key())
                 .add(rules)
                 .add(reading.round())

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -120,6 +121,14 @@ final class FusionRig {
 
     Reply execute(Identity sender, Request<?> request) {
         return execute(sender, NamedRequest.payloadOf(request));
+    }
+
+    /** Gives a client its second key. */
+    Identity replaceKey(Identity first) {
+        Identity next = ServiceHarness.identity("successor of " + first.id());
+        execute(first, ClientRequests.ReplaceKey.signedBy(next, ServiceHarness.groupId(), first.id()))
+                .orThrow();
+        return next;
     }
 
     Client client(Identity sender) {

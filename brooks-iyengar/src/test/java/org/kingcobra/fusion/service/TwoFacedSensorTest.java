@@ -102,12 +102,12 @@ class TwoFacedSensorTest {
         SensorAccused accused = rig.accused.get(0);
         assertEquals(AccusationKind.EQUIVOCATION, accused.kind());
         assertEquals(EvidenceClass.PROOF, accused.evidenceClass());
-        assertEquals(told.sensor(), accused.sensor());
+        assertEquals(told.signer(), accused.sensor());
         EquivocationProof proof = EquivocationProof.decode(accused.evidence()).orElseThrow();
         assertEquals(new EquivocationProof(told, FALSE_READINGS[0][0], FALSE_READINGS[0][1]), proof);
-        assertTrue(proof.isAgainst(told.sensor(), ServiceHarness.groupId(), Ed25519.fastest()));
+        assertTrue(proof.isAgainst(told.signer(), ServiceHarness.groupId(), Ed25519.fastest()));
         assertFalse(proof.isAgainst(OUTSIDER.id(), ServiceHarness.groupId(), Ed25519.fastest()));
-        assertFalse(proof.isAgainst(told.sensor(), Digest.ZERO, Ed25519.fastest()));
+        assertFalse(proof.isAgainst(told.signer(), Digest.ZERO, Ed25519.fastest()));
     }
 
     /** A restarted program may submit two readings to the group. The refused one has deceived no receiver. */
@@ -143,9 +143,32 @@ class TwoFacedSensorTest {
         assertEquals(List.of(), rig.accused);
     }
 
+    @Test
+    void onlyTheCurrentKeyOfASensorCanAccuseIt() {
+        FusionRig rig = FusionRig.of(5, 1);
+        Identity next = rig.replaceKey(FusionRig.sensor(1));
+        Digest group = ServiceHarness.groupId();
+        SignedReading honest = new FusionClient(rig.client(next))
+                .sign(next, group, OUTSIDER.id(), rig.config(), new Reading(0, 27, 67))
+                .join()
+                .orThrow();
+        Reading other = new Reading(0, 1, 2);
+
+        assertRefused(rig, FusionStatus.READINGS_AGREE, OUTSIDER, honest);
+        assertRefused(rig, FusionStatus.SIGNER_REVOKED, OUTSIDER, rig.told(1, OUTSIDER, other));
+        rig.show(rig.replaceKey(OUTSIDER), SignedReading.of(next, group, OUTSIDER.id(), rig.config(), other))
+                .orThrow();
+
+        SensorAccused accused = rig.accused.get(0);
+        assertEquals(FusionRig.sensor(1).id(), accused.sensor());
+        assertTrue(EquivocationProof.decode(accused.evidence())
+                .orElseThrow()
+                .isAgainst(next.id(), group, Ed25519.fastest()));
+    }
+
     private static SignedReading with(SignedReading told, Reading reading) {
         return new SignedReading(
-                told.sensor(), told.receiver(), told.channel(), told.rules(), reading, told.signature());
+                told.signer(), told.receiver(), told.channel(), told.rules(), reading, told.signature());
     }
 
     private static void assertRefused(FusionRig rig, FusionStatus expected, Identity sender, SignedReading reading) {

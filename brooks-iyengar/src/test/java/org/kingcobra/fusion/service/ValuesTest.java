@@ -17,6 +17,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.FusionResult.Fused;
@@ -71,6 +74,33 @@ class ValuesTest {
         now = now.plusSeconds(60);
         rig.harness.runTo(now.plusSeconds(10));
         return owner.call(new GetLatest(ROOM, 1, Optional.empty())).get(0);
+    }
+
+    @Test
+    void aSignedValueNeedsTheCurrentKeyOfItsSensor() {
+        create(rules(3, 1, "0.5"));
+        Identity next = rig.replaceKey(sensor(1));
+        SensorValue value = SensorValue.of("S1", BigDecimal.TEN).at(now);
+        List<SensorValue> both = List.of(
+                value.signedBy(sensor(1), owner.groupId(), rig.config()),
+                value.signedBy(next, owner.groupId(), rig.config()));
+        assertEquals(
+                List.of(FusionStatus.SIGNATURE_DOES_NOT_VERIFY, FusionStatus.ACCEPTED),
+                owner.call(new SubmitValues(ROOM, both)));
+    }
+
+    @Test
+    void anOwnerKeepsItsChannelUnderANewKeyAndRulesCannotNameALaterKey() {
+        create(rules(3, 1, "0.5"));
+        Identity next = rig.replaceKey(OWNER);
+        rig.client(next).call(new ExcludeSensor(ROOM, "S1"));
+        ChannelRules byLaterKey = ChannelRules.periodic(
+                new ChannelRules.Unit("Cel", 1),
+                Duration.ofMinutes(1),
+                HalfWidth.parse("1"),
+                0,
+                ChannelRules.Sensor.numbered(List.of(next.id())));
+        assertTrue(rig.execute(next, new CreateChannel("other", byLaterKey)).is(FusionStatus.UNKNOWN_SENSOR));
     }
 
     @Test
@@ -225,5 +255,21 @@ class ValuesTest {
         FusionRig.assertAccepted(rig.submit(1, round, 980, 1_020));
         FusionRig.assertBeyondTheLimits(rig.submit(2, round, 979, 1_021));
         assertTrue(rig.submit(3, round, Long.MIN_VALUE, Long.MAX_VALUE).isDone());
+    }
+
+    @Test
+    void aRevokedSensorCannotSubmitThroughAnotherClient() {
+        ServiceHarness group = ServiceHarness.ofParties(List.of("a", "b", "c"), 2, FusionService.MOUNT);
+        group.advanceTo(now);
+        Client party = group.client("a");
+        GroupAuthority authority = new GroupAuthority(party);
+        List.of(sensor(1), sensor(2), sensor(3)).forEach(authority::permit);
+        FusionConfig config = party.call(new CreateChannel(ROOM, rules(3, 1, "0.5")));
+        authority.revoke(sensor(1).id());
+        List<SensorValue> both = List.of(
+                SensorValue.of("S1", BigDecimal.TEN).at(now).signedBy(sensor(1), party.groupId(), config),
+                SensorValue.of("S2", BigDecimal.TEN).at(now).signedBy(sensor(2), party.groupId(), config));
+        assertEquals(
+                List.of(FusionStatus.SIGNER_REVOKED, FusionStatus.ACCEPTED), party.call(new SubmitValues(ROOM, both)));
     }
 }

@@ -103,7 +103,7 @@ class WireFormatTest {
                         + "BEYOND_THE_LIMITS, FIRST_READING_STANDS, ROUND_STILL_OPEN, ROUND_FORGOTTEN, "
                         + "SIGNED_TO_SOMEBODY_ELSE, NOTHING_TO_COMPARE, READINGS_AGREE, SIGNATURE_DOES_NOT_VERIFY, "
                         + "NOT_THE_SENSORS_KEY, OTHER_UNIT, TAKES_NO_VALUES, PERIOD_IS_FIXED, HOLD_NEEDS_A_BRIDGE, "
-                        + "SENSOR_EXCLUDED, NO_SENSOR_LEFT, HALF_WIDTH_OUT_OF_RANGE]",
+                        + "SENSOR_EXCLUDED, NO_SENSOR_LEFT, HALF_WIDTH_OUT_OF_RANGE, SIGNER_REVOKED]",
                 Arrays.toString(FusionStatus.values()));
     }
 }

@@ -95,6 +95,13 @@ class SeveralMachinesIT {
         expect(0, folder, govern + "--as gateway" + change);
         assertTrue(expect(0, folder, govern + "--as gateway approve 2").contains("proposal 2 has already run: DONE"));
         assertTrue(expect(1, folder, govern + "--as gateway approve 3").contains("no open proposal"));
+
+        String consent = run(folder, "client --config group/group.yaml --recoverable key carol authority")
+                .out()
+                .strip();
+        expect(4, folder, govern + "--as alice permit " + consent);
+        String approval = expect(0, folder, govern + "--as bob approve 3");
+        assertTrue(approval.contains("clients.PermitClient") && approval.contains("BY_PARTY"), approval);
     }
 
     private static void saveAndVerifyAReceipt(Path folder) {

@@ -37,8 +37,10 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.text.TextType;
 import org.kingcobra.bft.internal.typed.KeyCodec;
@@ -314,6 +316,25 @@ class RecordCodecProperties {
         assertEquals(bytes, type.codec().encode(type.codec().copy(value, 1), 2));
     }
 
+    /** Every group also describes the requests about its clients. */
+    private static ApiSchema schemaOfGroup(List<Class<?>> events, int version) {
+        ApiSchema.Builder schema = new ApiSchema.Builder();
+        events.forEach(
+                type -> schema.add("drawn", ApiSchema.Kind.EVENT, version, RecordCodec.of(type), Optional.empty()));
+        Map.of(
+                        ApiSchema.Kind.COMMAND,
+                        ClientRequests.ReplaceKey.class,
+                        ApiSchema.Kind.QUERY,
+                        ClientRequests.ClientOf.class)
+                .forEach((kind, type) -> schema.add(
+                        ClientRequests.NAME,
+                        kind,
+                        1,
+                        RecordCodec.of(type),
+                        Optional.of(NamedRequest.answerCodec(type))));
+        return schema.build();
+    }
+
     @Example
     void twoReleasesDescribeTheOldVersionAlikeInAnyOrderOfDeclarations() {
         List<Class<?>> older = Lists.transform(GeneratedType.all(), GeneratedType::older);
@@ -327,10 +348,10 @@ class RecordCodecProperties {
         group.switchTo(mount.tag(), 1);
 
         assertTrue(
-                GeneratedType.schemaOf(older, 1).equals(Describe.ask(group.client("alice"))),
+                schemaOfGroup(older, 1).equals(Describe.ask(group.client("alice"))),
                 () -> GeneratedType.all().get(0).toString());
         assertTrue(
-                GeneratedType.schemaOf(newer, 2).equals(newest),
+                schemaOfGroup(newer, 2).equals(newest),
                 () -> GeneratedType.all().get(0).toString());
     }
 

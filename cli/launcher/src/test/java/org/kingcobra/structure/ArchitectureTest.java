@@ -112,7 +112,7 @@ class ArchitectureTest {
             governance: bft crypto envelope membership message schema session state store typed wire
             execution: bft crypto envelope governance membership message order pool receipt schema service session state store typed wire
             client: bft crypto envelope execution membership message receipt session typed wire
-            testing: bft crypto envelope execution history idempotency membership message receipt schema service state verify wire
+            testing: bft client crypto envelope execution history idempotency membership message receipt runtime schema service state verify wire
             replica: bft crypto envelope execution governance log membership message order pool session state transfer wire
             backup: bft crypto envelope execution governance log membership message receipt state transfer wire
             verify: backup bft crypto envelope execution idempotency log membership message receipt schema wire

@@ -21,11 +21,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.kingcobra.bft.ClientRequests;
+import org.kingcobra.bft.ClientRequests.PermitPage;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.time.EventNetService;
 import org.kingcobra.court.Court;
@@ -113,6 +116,23 @@ public final class StandardServices {
         return settings(ARBITERS.stream()
                 .map(name -> requireNonNull(clients.get(name), name))
                 .toList());
+    }
+
+    /** Adds the declarations of the {@link ClientRequests}, which every group answers. The result only serves to decode. */
+    public static List<Mount> withClientRequests(List<Mount> mounts) {
+        Mount declarations = Services.mount(ClientRequests.NAME, service -> {
+            PermitPage none = new PermitPage(List.of(), Optional.empty());
+            service.command(ClientRequests.PermitClient.class, (permit, call) -> permit.key());
+            service.action(ClientRequests.RevokeClient.class, (revoke, call) -> {});
+            service.action(ClientRequests.ReplaceKey.class, (replace, call) -> {});
+            service.action(ClientRequests.AssignRole.class, (assign, call) -> {});
+            service.command(ClientRequests.DropPermits.class, (drop, call) -> none);
+            service.query(ClientRequests.ClientOf.class, query -> query.key());
+            service.query(ClientRequests.PermitOf.class, query -> Optional.empty());
+            service.query(ClientRequests.ListPermits.class, query -> none);
+            return service;
+        });
+        return Stream.concat(mounts.stream(), Stream.of(declarations)).toList();
     }
 
     /** The settings of a new group with this first roll. The group's authority mints, and governs market and court. */

@@ -121,7 +121,7 @@ public final class ConsolePage {
                         <header id='top'><div class='bar'><span class='brand'>{}</span><code class='group' title='group {}'>{}</code>
                         {}<nav aria-label='Sections'>{}{}</nav><span id='freshness'>{}</span></div>
                         {}</header>
-                        <main id='main'>{}{}</main>
+                        <main id='main'>{}{}{}</main>
                         <footer id='legend'>{}</footer>
                         </div>{}</body></html>
                         """,
@@ -142,6 +142,11 @@ public final class ConsolePage {
                         sections.stream().map(section -> Html.of("<a href='#{}'>{}</a>", section.id, section.title)),
                         problem.isPresent() ? "Stale" : isLive ? "Live" : "Saved page",
                         banner(snapshot, problem),
+                        Html.when(
+                                snapshot.money()
+                                        .filter(ConsoleSnapshot.MoneyState::isPartial)
+                                        .isPresent(),
+                                "<p class='todo' id='partial'><b>Partial view.</b> Only the accounts, payments and cases of this console's key and its clients are shown.</p>"),
                         head,
                         sections.stream().map(ConsolePage::section),
                         legend(snapshot),

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
@@ -32,6 +33,7 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.fusion.service.ChannelSummary;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 
@@ -89,8 +91,17 @@ public final class ConsoleReader {
                 health,
                 readChannels(health),
                 Lookups.find(client, new TotalSupply())
-                        .map(supply -> new MoneyState(supply, client.call(new RecentPayments(Optional.empty(), 0)))),
+                        .map(supply -> new MoneyState(
+                                supply,
+                                client.call(new RecentPayments(Optional.empty(), 0))
+                                        .payments(),
+                                hasPartialView(client))),
                 Optional.empty());
+    }
+
+    /** Whether some accounts and cases are hidden from a client. Only a reader of all accounts may see the authority's. */
+    public static boolean hasPartialView(Client client) {
+        return client.submit(new BalancesOf(List.of(ClientId.AUTHORITY))).join().is(CoreStatus.NOT_A_READER);
     }
 
     /** The members come before the convictions, so that the verdict of each sentence is there. */

@@ -65,7 +65,8 @@ public final class ConsoleSite {
                 ? Optional.of(new SearchPage(client, snapshot, names).read(query))
                 : detail(path, parameters);
         Detail absent = Detail.message(
-                "Not found", "The group has no such record, or no longer keeps it. Check the address, or search.");
+                "Not found",
+                "The group has no such record, no longer keeps it, or hides it from this key. Check the address, or search.");
         return new Page(
                 found.isPresent() ? Outcome.FOUND : Outcome.NOT_FOUND, frame.detail(found.orElse(absent), query));
     }

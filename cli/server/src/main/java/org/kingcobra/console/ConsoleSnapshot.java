@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests.ClientOf;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
@@ -91,8 +92,8 @@ public record ConsoleSnapshot(
         }
     }
 
-    /** The ledger, with its newest payments. */
-    public record MoneyState(Supply supply, List<Payment> payments) {}
+    /** The ledger, with those of its newest payments that the reader may see. */
+    public record MoneyState(Supply supply, List<Payment> payments, boolean isPartial) {}
 
     /** The names in a group's file, and one for the key under which the commands of its authority run. */
     public static Map<ClientId, String> namesOf(GroupConfig config) {
@@ -111,6 +112,14 @@ public record ConsoleSnapshot(
                         .filter(key -> authority.parties().getOrDefault(key, "").equals(party))
                         .forEach(key -> names.putIfAbsent(key, GroupConfig.AUTHORITY)));
         return names;
+    }
+
+    /** Gives a client the name of a later key, unless its id has a name. It takes one query for each name. */
+    public static Map<ClientId, String> byClient(QuerySource source, Map<ClientId, String> names) {
+        Map<ClientId, String> clients = new TreeMap<>();
+        names.forEach((key, name) ->
+                clients.computeIfAbsent(source.call(new ClientOf(key)), id -> names.getOrDefault(id, name)));
+        return clients;
     }
 
     /**

@@ -14,7 +14,6 @@ import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
-import org.kingcobra.mac.Payment;
 
 /** The page of any key: its money, its record with the court, and its cases and channels in the snapshot. */
 final class KeyPage {
@@ -32,9 +31,9 @@ final class KeyPage {
     Detail read(ClientId key, long before) {
         List<Html> figures = new ArrayList<>();
         List<Section> sections = new ArrayList<>();
-        Lookups.find(client, new BalancesOf(List.of(key)))
-                .ifPresent(balances -> figures.add(
-                        Html.figure("balance", Html.number(balances.get(0).value()))));
+        Optional<List<LedgerQueries.Balance>> account = Lookups.find(client, new BalancesOf(List.of(key)));
+        account.ifPresent(balances ->
+                figures.add(Html.figure("balance", Html.number(balances.get(0).value()))));
         snapshot.court().ifPresent(court -> {
             MemberRecord member = client.call(new LookUpMember(key));
             if (member.bond() > 0) {
@@ -48,9 +47,11 @@ final class KeyPage {
         new SensorSection(snapshot.health(), names)
                 .sectionOf(key, snapshot.channels())
                 .ifPresent(sections::add);
-        if (snapshot.money().isPresent()) {
+        if (account.isPresent()) {
             sections.add(payments(key, before));
             sections.add(coins(key));
+        } else if (snapshot.money().isPresent()) {
+            figures.add(Html.figure("balance", "private"));
         }
         return new Detail(
                 names.text(key),
@@ -62,18 +63,15 @@ final class KeyPage {
     }
 
     private Section payments(ClientId key, long before) {
-        List<Payment> payments = client.call(new RecentPayments(Optional.of(key), before));
-        long next = payments.size() < LedgerQueries.PAGE_PAYMENTS
-                ? 0
-                : payments.get(payments.size() - 1).number();
+        LedgerQueries.PaymentPage page = client.call(new RecentPayments(Optional.of(key), before));
         return new Section(
                 "payments",
                 "Payments",
                 "Newest first. The ledger keeps payments for a limited time.",
                 Html.of(
                         "{}{}",
-                        new MoneySection(names).payments(payments, Optional.of(key)),
-                        Html.pager(KeyNames.path(key), before, next)));
+                        new MoneySection(names).payments(page.payments(), Optional.of(key)),
+                        Html.pager(KeyNames.path(key), before, page.next().orElse(0L))));
     }
 
     private Section coins(ClientId key) {

@@ -18,6 +18,7 @@ final class Lookups {
     private static final List<Enum<?>> ABSENT = List.of(
             CoreStatus.UNKNOWN_REQUEST,
             CoreStatus.UNKNOWN_SERVICE,
+            CoreStatus.NOT_A_READER,
             FusionStatus.UNKNOWN_CHANNEL,
             CourtStatus.CASE_UNKNOWN,
             CourtStatus.VERDICT_UNKNOWN,
@@ -27,7 +28,7 @@ final class Lookups {
 
     private Lookups() {}
 
-    /** It is empty if the group lacks the service or the record. Any other refusal is thrown. */
+    /** It is empty if the group lacks the service or the record, or hides it from this client. Any other refusal is thrown. */
     static <R> Optional<R> find(Client client, Query<R> query) {
         return findIn(client::call, query);
     }

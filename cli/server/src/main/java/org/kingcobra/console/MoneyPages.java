@@ -82,7 +82,7 @@ final class MoneyPages {
     }
 
     private Section coinsOf(Payment payment) {
-        List<Coin> paid = client.call(new HopsAfter(payment.number() - 1)).stream()
+        List<Coin> paid = client.call(new HopsAfter(payment.number() - 1)).hops().stream()
                 .filter(hop -> hop.payment().number() == payment.number())
                 .flatMap(hop -> hop.paid().stream())
                 .toList();
@@ -111,11 +111,12 @@ final class MoneyPages {
         Optional<Section> trail =
                 Lookups.find(client, new TrailOf(coin, fromPayment)).map(page -> trail(page, fromPayment));
         return Lookups.find(client, new HoldersOf(List.of(coin)))
-                .filter(states -> fromPayment == 0 || trail.isPresent())
-                .map(states -> new Detail(
-                        "Coin " + coin.serial(),
-                        head(coin, states.get(0)),
-                        trail.stream().toList()));
+                .map(states -> head(coin, states.get(0)))
+                .or(() -> trail.map(
+                        earlier -> Html.heading("Coin " + coin.serial(), Html.of("Its present holder is private"))))
+                .filter(head -> fromPayment == 0 || trail.isPresent())
+                .map(head ->
+                        new Detail("Coin " + coin.serial(), head, trail.stream().toList()));
     }
 
     private Html head(CoinId coin, CoinState state) {
@@ -148,7 +149,10 @@ final class MoneyPages {
                 "Trail",
                 "Each holder of the coin" + (fromPayment == 0 ? "" : " up to payment " + fromPayment)
                         + ", newest first. Before its issue, the trail follows the largest coin that it was made from."
-                        + (trail.isTruncated() ? " Older payments have left the ledger's state." : ""),
+                        + (trail.isTruncated() ? " Older payments have left the ledger's state." : "")
+                        + (trail.hops().stream().anyMatch(hop -> hop.concealed().isPresent())
+                                ? " Older payments are private."
+                                : ""),
                 Html.of(
                         "{}{}",
                         Html.folded(

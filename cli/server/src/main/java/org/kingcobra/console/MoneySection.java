@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.MoneyState;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Supply;
 
@@ -25,7 +26,10 @@ final class MoneySection {
         return new Section(
                 "money",
                 "Money",
-                "The supply, and the newest payments. Making change mints nothing.",
+                "The supply, and the newest payments. Making change mints nothing."
+                        + (money.isPartial()
+                                ? " Only the group's last " + LedgerQueries.PAGE_PAYMENTS + " were searched."
+                                : ""),
                 Html.of(
                         "<div class='figures'>{}</div>{}{}",
                         Stream.of(
@@ -42,7 +46,7 @@ final class MoneySection {
     /** In the list of one account, the amounts have a sign. */
     Html payments(List<Payment> payments, Optional<ClientId> account) {
         return payments.isEmpty()
-                ? Html.none("No payment is on record.")
+                ? Html.none("There is no payment to show.")
                 : Html.folded(
                         "payments-more",
                         payments,

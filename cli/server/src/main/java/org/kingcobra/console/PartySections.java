@@ -55,14 +55,14 @@ final class PartySections {
                         "Parties",
                         "Each party's use includes that of its clients.",
                         Html.table(
-                                List.of("Party", "Client keys", "Stored", "Ordered", "Clients"),
+                                List.of("Party", "Clients", "Stored", "Ordered", "State"),
                                 state.usage().stream().map(this::use).toList()));
     }
 
     private List<?> use(PartyUsage usage) {
         return List.of(
                 name(usage.party()),
-                Html.used(usage.keys(), usage.keysMax(), Html::number),
+                Html.number(usage.clients()),
                 Html.bytes(usage.storedBytes()),
                 Html.bytes(usage.orderedBytes()),
                 usage.isSuspended() ? "suspended" : "served");

@@ -28,7 +28,7 @@ public record PartyState(Authority authority, List<PartyUsage> usage, List<OpenP
     public static PartyState read(Client client, Optional<Function<Proposal, String>> describer) {
         GroupAuthority group = new GroupAuthority(client);
         Authority authority = group.configuration().authority().orElseThrow();
-        return authority.includes(client.id())
+        return authority.includes(client.key())
                 ? new PartyState(
                         authority,
                         group.usage(),

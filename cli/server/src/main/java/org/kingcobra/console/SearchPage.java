@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests.ClientOf;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.court.CourtCommands.LookUpCase;
@@ -103,7 +104,9 @@ final class SearchPage {
     }
 
     private Stream<Html> keys(String text, boolean isTrusted) {
-        return (text.matches("\\p{XDigit}{64}") ? Stream.of(KeyNames.parse(text)) : names.matching(text))
+        return (text.matches("\\p{XDigit}{64}")
+                        ? Stream.of(client.call(new ClientOf(KeyNames.parse(text))))
+                        : names.matching(text))
                 .filter(key -> names.isTrusted(key) == isTrusted)
                 .map(key -> hit("key", KeyNames.path(key), names.unlinked(key)));
     }

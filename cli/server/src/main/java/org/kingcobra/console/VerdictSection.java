@@ -213,8 +213,10 @@ final class VerdictSection {
                     fact("Error", "None, if the code that verified it is right."),
                     fact(
                             "Bond",
-                            Html.number(proof.forfeited()) + " forfeited, " + Html.number(proof.compensation())
-                                    + " paid to the victim."));
+                            Html.number(proof.forfeited()) + " forfeited"
+                                    + (verdict.victim().isEmpty()
+                                            ? "."
+                                            : ", " + Html.number(proof.compensation()) + " paid to the victim.")));
         } else if (verdict.ground() instanceof Verdict.Alarm alarm) {
             return Stream.of(
                     fact("Evidence", Html.of("<bdi>{}</bdi>", Statuses.render(alarm.observed()))),

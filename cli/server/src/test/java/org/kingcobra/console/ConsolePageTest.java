@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
@@ -29,8 +30,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.Split;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.Services;
@@ -46,7 +49,7 @@ class ConsolePageTest {
 
     private final ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
     private final ConsoleTown town = new ConsoleTown(harness::client, () -> harness.agreedTimeMicros() / 1_000);
-    private final ConsoleReader reader = new ConsoleReader(harness.client("reader"), NAMES, NAMES.keySet());
+    private final ConsoleReader reader = new ConsoleReader(harness.client("authority"), NAMES, NAMES.keySet());
 
     @BeforeEach
     void startTheClock() {
@@ -162,7 +165,7 @@ class ConsolePageTest {
         }
         long sequence = harness.sequence();
         String page = page();
-        assertEquals(ConsolePage.html(ConsoleSnapshot.read(harness.client("other"), NAMES, NOW), List.of()), page);
+        assertEquals(ConsolePage.html(ConsoleSnapshot.read(harness.client("authority"), NAMES, NOW), List.of()), page);
         assertHas(page, "26 participants are proven corrupt. 1 other is");
         assertHas(between(page, "money", "legend"), "<b>630</b><small>minted", "data-label='Amount'>10<");
         assertHas(between(page, "sensors", "tree"), "statistics'>alarm", "missed 4 of 8");
@@ -170,16 +173,16 @@ class ConsolePageTest {
     }
 
     @Test
-    void aQuietGroupCostsFourteenQueries() {
+    void aQuietGroupCostsFifteenQueries() {
         IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
 
         AtomicInteger queries = new AtomicInteger();
-        Client counting = ConsoleTown.counting(harness.client("reader"), queries);
+        Client counting = ConsoleTown.counting(harness.client("authority"), queries);
         ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
         counted.read(NOW);
         queries.set(0);
         counted.read(NOW.plusSeconds(2));
-        assertEquals(14, queries.get());
+        assertEquals(15, queries.get());
     }
 
     @Test
@@ -196,7 +199,7 @@ class ConsolePageTest {
     @Test
     void aGroupThatHasNotAnsweredIsNotCalledClean() {
         ConsoleSite site = new ConsoleSite(
-                harness.client("reader"),
+                harness.client("authority"),
                 ConsoleSnapshot.unread(Digest.ZERO, NAMES),
                 GroupActivity.NONE,
                 Optional.of("no quorum"));
@@ -313,12 +316,26 @@ class ConsolePageTest {
 
         String page = partyPage(acme, true);
         assertHas(between(page, "proposals", "parties"), "shop.motto", "&lt;img", "1 of 2", "bolt");
-        assertHas(between(page, "parties", "replicas"), "acme", "cedar", ">1 of ");
+        assertHas(between(page, "parties", "replicas"), "acme", "cedar", ">1<");
         assertLacks(page, "<img", "\u202e");
         assertHas(partyPage(acme, false), "shop.ChangeSetting");
         assertLacks(partyPage(acme, false), "shop.motto", "&lt;img");
         assertHas(partyPage(group.client("clerk"), true), "cedar", "own key");
         assertLacks(partyPage(group.client("clerk"), true), "ChangeSetting");
+    }
+
+    @Test
+    void aProposedBanNamesItsClient() {
+        ServiceHarness group =
+                ServiceHarness.ofParties(List.of("acme", "bolt", "cedar"), 2, IdempotencyService.mount());
+        Identity clerk = ServiceHarness.identity("clerk");
+        new GroupAuthority(group.client("acme")).permit(clerk);
+        group.client("bolt").submit(new ClientRequests.RevokeClient(clerk.id())).join();
+
+        assertHas(
+                partyPage(group.client("cedar"), true),
+                "clients.RevokeClient {",
+                clerk.id().toHex());
     }
 
     private static String partyPage(Client client, boolean showsValues) {

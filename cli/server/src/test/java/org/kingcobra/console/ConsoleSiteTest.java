@@ -6,6 +6,7 @@ import static org.kingcobra.console.ConsolePageTest.assertHas;
 import static org.kingcobra.console.ConsolePageTest.assertLacks;
 import static org.kingcobra.console.ConsolePageTest.between;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.URLEncoder;
@@ -26,11 +27,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 
-/** The live pages and the warnings of a harness. The reader is alice. */
+/** The live pages and the warnings of a harness. The default reader is the mint, which sees every account and case. */
 class ConsoleSiteTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Map<ClientId, String> NAMES =
@@ -39,7 +42,7 @@ class ConsoleSiteTest {
     private final ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
     private final ConsoleTown town = new ConsoleTown(harness::client, () -> now().toEpochMilli());
     private final AtomicInteger queries = new AtomicInteger();
-    private final Client reader = ConsoleTown.counting(harness.client("alice"), queries);
+    private Client reader = ConsoleTown.counting(harness.client("authority"), queries);
 
     @BeforeEach
     void start() {
@@ -101,7 +104,7 @@ class ConsoleSiteTest {
         town.offer("mallory");
         town.enrol("arbiter", true);
         town.cheat("mallory", "alice");
-        town.pay("mallory", "alice", 30, ConsoleTown.HOSTILE);
+        town.pay("mallory", "authority", 30, ConsoleTown.HOSTILE);
         town.openChannel("mallory", "..", "'><img>\u202e", MINUTE);
         town.measure("..", 2_100, 0);
         town.prove("forger", ConsoleTown.HOSTILE, ConsoleTown.HOSTILE);
@@ -162,11 +165,38 @@ class ConsoleSiteTest {
 
     @Test
     void aReferenceIsShownOnlyToItsParties() {
-        assertHas(open("/payment/" + town.pay("alice", "bob", 30, "invoice 17")), "paid 30 to", "invoice 17");
+        long own = town.pay("alice", "bob", 30, "invoice 17");
         assertHas(open("/payment/" + town.pay("mallory", "bob", 5, "invoice 18")), "Only payer and payee");
         assertHas(open(path("alice")), "<b>270</b><small>balance", "−30");
         assertHas(open(path("bob")), "<b>35</b><small>balance", "+30", "not a member");
-        assertLacks(open(path("bob")), "invoice 18");
+        assertLacks(open(path("bob")), "invoice 18", "Partial view");
+        reader = harness.client("alice");
+        assertHas(open("/payment/" + own), "paid 30 to", "invoice 17");
+    }
+
+    @Test
+    void aPartialViewSaysSoOnEachPage() {
+        long own = town.pay("alice", "bob", 30, "");
+        long other = town.pay("mallory", "bob", 5, "");
+        reader = harness.client("alice");
+
+        assertHas(open("/"), "Partial view", "payment-" + own);
+        assertHas(open(path("bob")), "Partial view", "<b>private</b>");
+        assertHas(open(site(), "/payment/" + other, ConsoleSite.Outcome.NOT_FOUND), "hides it from this key");
+        String coin = Iterables.getLast(links(open("/payment/" + own), ""));
+        assertHas(open(coin), "Its present holder is private");
+        reader = harness.client("bob");
+        assertHas(open(coin), "Older payments are private");
+    }
+
+    @Test
+    void aLaterKeyAndItsNameLeadToTheClient() {
+        Identity phone = ServiceHarness.identity("phone");
+        ClientId alice = ConsoleTown.key("alice");
+        town.client("alice").call(ClientRequests.ReplaceKey.signedBy(phone, reader.groupId(), alice));
+
+        assertEquals(List.of(path("alice")), links(search(phone.id().toHex()), "'hit'"));
+        assertEquals(Map.of(alice, "phone"), ConsoleSnapshot.byClient(reader::call, Map.of(phone.id(), "phone")));
     }
 
     @Test

@@ -209,7 +209,7 @@ public final class Cloud implements AutoCloseable {
                 && DoubleSpend.decode(proof.evidence())
                         .match(
                                 evidence -> evidence.accused().equals(verdict.accused())
-                                        && evidence.reasonAgainst(reader().groupId())
+                                        && evidence.reasonAgainst(reader().groupId(), verdict.accused())
                                                 .isEmpty(),
                                 reason -> false);
     }

@@ -20,7 +20,7 @@ public final class ExchangeRequests {
 
     /**
      * Places an order. If it trades, its answer is also published
-     * about its symbol. A bid pays out of the client's balance, with change.
+     * about its symbol, without the owners. A bid pays out of the client's balance, with change.
      */
     public record PlaceOrder(String symbol, Side side, long price, long quantity, Validity validity)
             implements Command<Placement> {
@@ -44,7 +44,7 @@ public final class ExchangeRequests {
     /** Asks for a stock with its last price. */
     public record StockOf(String symbol) implements Query<Stock> {}
 
-    /** Asks for an owner's shares outside open orders. */
+    /** Asks for an owner's shares outside open orders. Only the owner and its party may. */
     public record SharesOf(String symbol, ClientId owner) implements Query<Long> {}
 
     /** Asks for up to {@link StockExchange#PAGE_ORDERS} resting orders, best first, after the first {@code skip}. */

@@ -3,15 +3,20 @@ package org.kingcobra.mac.exchange;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * An order to trade at a price or better. Id, price and quantity are positive.
  *
  * @param id unique; a lower id is earlier
+ * @param owner {@link #ANONYMOUS} in the events of the exchange, and for a reader who may not see the owner's account
  * @param price in ticks per share
  * @param quantity in shares
  */
 public record LimitOrder(long id, ClientId owner, String symbol, Side side, long price, long quantity) {
+    /** Stands for an owner that is not disclosed. */
+    public static final ClientId ANONYMOUS = ClientId.keyless(Digest.ZERO);
+
     /** The side of the book. */
     public enum Side {
         BUY,
@@ -42,6 +47,10 @@ public record LimitOrder(long id, ClientId owner, String symbol, Side side, long
     /** Whether this is a bid. */
     public boolean buys() {
         return side == Side.BUY;
+    }
+
+    LimitOrder anonymous() {
+        return new LimitOrder(id, ANONYMOUS, symbol, side, price, quantity);
     }
 
     LimitOrder withQuantity(long shares) {

@@ -31,7 +31,7 @@ class RevokedTraderTest {
         Client acme = group.client("acme");
         Client delta = group.client("delta");
         Client eve = group.client("eve");
-        new GroupAuthority(delta).permit(eve.id());
+        new GroupAuthority(delta).permit(ServiceHarness.identity("eve"));
         List.of(delta, eve).forEach(trader -> acme.call(new LedgerCommands.Mint(10, 1, trader.id())));
         acme.call(new ListStock(new Stock("A", owner, 100, 1, 1)));
         acme.call(order(Side.SELL, 2, 50));

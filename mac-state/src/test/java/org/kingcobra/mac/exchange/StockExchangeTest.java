@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.exchange.LimitOrder.Validity.GOOD_TILL_CANCELLED;
 import static org.kingcobra.mac.exchange.LimitOrder.Validity.IMMEDIATE_OR_CANCEL;
 
-import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -100,6 +99,13 @@ class StockExchangeTest {
         return as(sender).submit(new PlaceOrder("KC", Side.SELL, price, quantity, GOOD_TILL_CANCELLED));
     }
 
+    private static Placement published(Placement trade) {
+        return new Placement(
+                trade.order().anonymous(),
+                trade.fills().stream().map(LimitOrder::anonymous).toList(),
+                trade.rests());
+    }
+
     private LedgerService ledger() {
         return replica.service(LedgerService.class);
     }
@@ -176,7 +182,9 @@ class StockExchangeTest {
                     ledger().supply().escrowed());
         }
         assertEquals(
-                ImmutableList.copyOf(model.orders("KC", Side.SELL)),
+                Streams.stream(model.orders("KC", Side.SELL))
+                        .map(ask -> ask.owner().equals(ANN.id()) ? ask : ask.anonymous())
+                        .toList(),
                 done(as(ANN).submit(new OrdersOf("KC", Side.SELL, 0))));
         IntStream.range(0, 5).forEach(advance -> replica.advanceTo(START_MICROS + 1_000 + advance));
         for (Identity sender : traders) {
@@ -246,7 +254,8 @@ class StockExchangeTest {
         assertEquals(BOB.id(), done(sell(ISSUER, 1, 1)).fills().get(0).owner());
         assertEquals(List.of("ESCROW_UNKNOWN"), reasons);
         assertEquals(15, ledger().balance(ANN.id()));
-        assertEquals(List.of(), as(ANN).call(new EscrowsOf(StockExchange.TAG, 0)));
+        assertEquals(
+                List.of(), as(ISSUER).call(new EscrowsOf(StockExchange.TAG, 0)).escrows());
     }
 
     @Test
@@ -268,7 +277,8 @@ class StockExchangeTest {
         assertEquals(StockExchange.MATCHES_MAX, sweep.fills().size());
         assertFalse(sweep.rests());
         replica.advanceTo(START_MICROS + 1_000);
-        assertEquals(STOCK.shares() - StockExchange.MATCHES_MAX, done(as(ANN).submit(new SharesOf("KC", ISSUER.id()))));
+        assertEquals(
+                STOCK.shares() - StockExchange.MATCHES_MAX, done(as(ISSUER).submit(new SharesOf("KC", ISSUER.id()))));
     }
 
     @Test
@@ -304,10 +314,11 @@ class StockExchangeTest {
             LimitOrder ask = done(seller.submit(new PlaceOrder("KC", Side.SELL, 1, 10, GOOD_TILL_CANCELLED)))
                     .order();
             assertEquals(
-                    done(group.client(ANN).submit(new PlaceOrder("KC", Side.BUY, 1, 1, IMMEDIATE_OR_CANCEL))),
+                    published(
+                            done(group.client(ANN).submit(new PlaceOrder("KC", Side.BUY, 1, 1, IMMEDIATE_OR_CANCEL)))),
                     traded.get());
             done(seller.submit(new CancelOrder(ask.id())));
-            assertEquals(new Cancellation(ask.withQuantity(9), "cancelled"), cancelled.get());
+            assertEquals(new Cancellation(ask.withQuantity(9).anonymous(), "cancelled"), cancelled.get());
             Stock now = done(seller.submit(new StockOf("KC")));
             CapitalisationIndex index =
                     CapitalisationIndex.startingAt(Rational.of(100), Map.of("KC", STOCK.constituent()));
@@ -329,7 +340,7 @@ class StockExchangeTest {
         try (EventFollower<Placement> trades =
                 EventFollower.of(replica.client(BOB), StockExchange.NAME, "KC", Placement.class)) {
             trades.seekToOldest();
-            assertEquals(trade, trades.next().events().get(0).value());
+            assertEquals(published(trade), trades.next().events().get(0).value());
         }
     }
 }

@@ -2,21 +2,24 @@ package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.ClientRequests.PermitClient;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.check.GovernedCommands;
 
 /**
@@ -39,24 +42,31 @@ final class Parties {
     private final List<ScriptedClient> keys;
     private final List<String> names;
     private final boolean isAuthority;
-    private final Map<ClientId, String> partyByClient = new TreeMap<>();
+    private final Map<ClientId, PermitClient> permitsByClient = new TreeMap<>();
     /** The first one is being decided. */
     private final ArrayDeque<Wish> wishes = new ArrayDeque<>();
 
     private int permitsAwaited;
 
-    Parties(Genesis genesis, List<ClientId> ownKeys, List<ClientId> generating, List<ClientId> participants) {
-        List<ClientId> clients = ImmutableList.copyOf(Iterables.concat(generating, participants));
+    Parties(Genesis genesis, List<ClientId> ownKeys, int generatingCount, List<Identity> participants) {
+        List<Identity> clients = Stream.concat(
+                        IntStream.range(0, generatingCount).mapToObj(ServiceWorkload::client), participants.stream())
+                .toList();
         Map<ClientId, String> charter = genesis.charter().parties();
         keys = ownKeys.stream().map(key -> new ScriptedClient()).toList();
         names = ownKeys.stream().filter(charter::containsKey).map(charter::get).toList();
         isAuthority = genesis.authorityKeys().containsAll(ownKeys);
         if (!names.isEmpty()) {
-            partyByClient.put(ServiceWorkload.OPERATOR.id(), names.get(0));
+            consent(ServiceWorkload.OPERATOR, genesis, names.get(0));
             for (int number = 0; number < clients.size(); number++) {
-                partyByClient.put(clients.get(number), names.get(number % names.size()));
+                consent(clients.get(number), genesis, names.get(number % names.size()));
             }
         }
+    }
+
+    private void consent(Identity client, Genesis genesis, String party) {
+        permitsByClient.put(
+                client.id(), PermitClient.signedBy(client, genesis.groupId(), party, Permit.KeyRecovery.NONE));
     }
 
     ScriptedClient key(int number) {
@@ -68,15 +78,15 @@ final class Parties {
     }
 
     Optional<String> of(ClientId client) {
-        return Optional.ofNullable(partyByClient.get(client));
+        return Optional.ofNullable(permitsByClient.get(client)).map(PermitClient::party);
     }
 
     void permitClients(Runnable then) {
         for (int number = 0; number < names.size(); number++) {
             String party = names.get(number);
-            List<RequestedOperation> permits = partyByClient.keySet().stream()
-                    .filter(client -> party.equals(partyByClient.get(client)))
-                    .map(client -> operation(AuthorityCommands.permit(client)))
+            List<RequestedOperation> permits = permitsByClient.values().stream()
+                    .filter(permit -> permit.party().equals(party))
+                    .map(RequestedOperation::of)
                     .toList();
             if (!permits.isEmpty()) {
                 permitsAwaited++;

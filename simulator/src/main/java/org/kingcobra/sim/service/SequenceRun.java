@@ -98,7 +98,7 @@ final class SequenceRun {
                 .mapToObj(ServiceWorkload::authorityKey)
                 .toList();
         genesis = genesisOf(test.partyNames());
-        parties = new Parties(genesis, Lists.transform(authority, Identity::id), clients, test.participantIds());
+        parties = new Parties(genesis, Lists.transform(authority, Identity::id), clientCount, test.participantKeys());
         Setting setting =
                 new Setting(genesis, new Size(clientCount, 0, 1), clients, (signer, message, signature) -> true);
         oracle = new ServiceOracle(ServiceWorkload.testOf(classes.oracle().get()), setting, clients, parties);

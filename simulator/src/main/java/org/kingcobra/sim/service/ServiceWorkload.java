@@ -206,8 +206,8 @@ record ServiceWorkload(ServiceSim<?> test, Consumer<SequenceStep> steps) impleme
             parties = new Parties(
                     setting.genesis(),
                     all.subList(firstAuthorityKey(generated.clients()), all.size()),
-                    clients,
-                    test.participantIds());
+                    generated.clients(),
+                    test.participantKeys());
             oracle = new ServiceOracle(test, setting, clients, parties);
             oracle.recordTo(steps);
             context = new GeneratorContext(test, oracle.view(), parties.names(), seed);

@@ -42,7 +42,8 @@ class ReconfigurationIT {
             Mount.of(Counting::new));
     private final ReplicaGroup group = replicas.group();
     private final GroupAuthority authority = new GroupAuthority(group.client(admin), Duration.ofMinutes(2));
-    private final Client client = group.client(Identities.generate());
+    private final Identity clientKey = Identities.generate();
+    private final Client client = group.client(clientKey);
     private int counted;
 
     @AfterEach
@@ -125,7 +126,7 @@ class ReconfigurationIT {
         authority.serve(ClientPolicy.LISTED);
         assertTrue(client.execute("").is(CoreStatus.CLIENT_NOT_PERMITTED));
         assertTrue(client.read("").is(CoreStatus.CLIENT_NOT_PERMITTED));
-        authority.permit(client.id());
+        authority.permit(clientKey);
         count();
     }
 

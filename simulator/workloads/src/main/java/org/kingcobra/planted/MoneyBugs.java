@@ -103,13 +103,6 @@ final class MoneyBugs {
                                 "return service.space().journal().storage().accounts().of(key);",
                                 "return key;")),
                 bug(
-                        "rival-collects",
-                        "any party collects the coins of a revoked key",
-                        new Edit(
-                                MAC + "PaymentCommands",
-                                "call.parties().getOrDefault(party, ClientId.AUTHORITY).equals(call.client())",
-                                "call.parties().containsValue(call.client()) || !call.parties().containsKey(party)")),
-                bug(
                         "one-party-locks-all-warranties",
                         "the orders of one party lock all of a seller's cover",
                         new Edit("org.kingcobra.court.Warranties", "held <= free - amount", "amount <= free")));

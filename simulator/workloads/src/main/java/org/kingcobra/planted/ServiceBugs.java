@@ -72,6 +72,10 @@ final class ServiceBugs {
                                 "sessions.open(envelope.sender(), party);",
                                 "sessions.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()), party);")),
                 bug(
+                        "portal-repeats-a-command",
+                        "a command that a user has signed for a portal does not spend its number",
+                        in("execution.BatchExecution", "user.spendNumber(sessions, party)", "user.id()")),
+                bug(
                         "each-service-catches-up-by-itself",
                         "overdue work runs service by service, not in the order of its due times",
                         in("execution.DueWorkRunner", "due.sort(Comparator.comparingLong(Next::dueMicros));", "")),
@@ -116,6 +120,26 @@ final class ServiceBugs {
                                 "this.leaders = term.skipped().size() >= 0")));
     }
 
+    static List<PlantedBug> keys() {
+        return List.of(
+                bug(
+                        "old-key-stays-valid",
+                        "a replaced key still signs for its client",
+                        in("governance.PermittedClients", "parties.isCurrent(key) && isAdmitted", "isAdmitted")),
+                bug(
+                        "new-key-is-a-new-client",
+                        "services see a client's current key as its id, so a retry runs again and the coins stay behind",
+                        in("execution.BatchExecution", "env.state().parties.clientOf(", "env.state().parties.keyOf(")),
+                bug(
+                        "recovery-forgets-new-keys",
+                        "a recovered group knows only the first key of each client",
+                        in("governance.PermitTable", "clientsByKey.takeOver(old.clientsByKey);", "")),
+                bug(
+                        "lost-permit-stops-the-repair",
+                        "a request stops a replica that is still fetching the page with its sender's permit",
+                        in("governance.PermitTable", "isUnderRepair.getAsBoolean()", "false")));
+    }
+
     static List<PlantedBug> coreCommands() {
         return List.of(
                 bug(
@@ -136,7 +160,7 @@ final class ServiceBugs {
                 bug(
                         "turn-for-each-key",
                         "each key of a party has its own turn in the queues",
-                        in("governance.PartyKeys", "partyOf(key).map(this::accountOf).orElse(key)", "key")),
+                        in("governance.PartyKeys", "partyOfSigner(key).map(this::accountOf).orElse(key)", "key")),
                 bug(
                         "suspended-party-keeps-its-own-key",
                         "a suspended party still calls services with its own key",
@@ -144,7 +168,7 @@ final class ServiceBugs {
                 bug(
                         "party-edits-anothers-client",
                         "a party alone may permit the clients of other parties",
-                        in("governance.PartyKeys", "known.filter(permit -> permit.party().equals(party))", "known")),
+                        in("execution.PermitService", "isOf(party, old) || mayMove", "true")),
                 bug(
                         "reply-of-another-history-convicts",
                         "a reply is judged without a look at its history",

@@ -29,14 +29,14 @@ class MoneyWorkloadsTest {
         assertEquals(report.trace(), Simulation.run(scenario).trace());
     }
 
-    /** Such a group revokes no key. Only the model itself asks for forgotten payments. */
+    /** Such a group lists and revokes no key. Only the model itself asks for forgotten payments. */
     @Test
     @Tag("nightly")
     void theLedgerGivesEachRefusalThatAGroupWithoutPartiesAllows() {
         Set<LedgerStatus> missing = EnumSet.complementOf(EnumSet.of(
                 LedgerStatus.RECEIVER_REVOKED,
                 LedgerStatus.SIGNER_REVOKED,
-                LedgerStatus.NOT_COLLECTABLE,
+                LedgerStatus.PAYEE_UNKNOWN,
                 LedgerStatus.PAYMENT_UNKNOWN));
         for (long seed = 0; seed < 200 && !missing.isEmpty(); seed++) {
             SimReport report = Simulation.run(Simulation.generate(seed, 4, "ledger"));

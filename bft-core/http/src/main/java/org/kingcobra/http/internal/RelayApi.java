@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.GroupClosedException;
@@ -62,7 +63,7 @@ public final class RelayApi extends GatewayApi {
     /**
      * An API on the links of this client.
      *
-     * @param services the typed services that it reaches; all if there is none
+     * @param services the typed services that it reaches beside the {@link ClientRequests}; all if there is none
      * @param onEnded is called when a request finds that the client has ended for good
      */
     public RelayApi(Client client, List<String> services, Consumer<ClientException> onEnded) {
@@ -204,7 +205,8 @@ public final class RelayApi extends GatewayApi {
                         .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT
                                 && entry.name().equals(name))
                         .map(ApiSchema.Entry::service)
-                        .anyMatch(service -> services.contains(service) && !service.equals(IdempotencyService.NAME));
+                        .anyMatch(service -> service.equals(ClientRequests.NAME)
+                                || (services.contains(service) && !service.equals(IdempotencyService.NAME)));
     }
 
     private ByteString receipt(Envelope envelope, CallScope scope) throws HttpProblem, InterruptedException {
@@ -215,7 +217,8 @@ public final class RelayApi extends GatewayApi {
                     ? new HttpProblem(
                             HttpResponseStatus.FORBIDDEN,
                             CoreStatus.CLIENT_NOT_PERMITTED.name(),
-                            "The group does not serve this key. Ask your party for a permit.")
+                            "The group does not serve this key. Ask your party for a permit, or use the key"
+                                    + " that has replaced it.")
                     : new HttpProblem(
                             HttpResponseStatus.CONFLICT,
                             e.verdict().name(),

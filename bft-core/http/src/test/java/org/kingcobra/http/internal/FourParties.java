@@ -58,7 +58,7 @@ final class FourParties implements AutoCloseable {
     /** A new key that the party has permitted. */
     Identity keyOf(String party) {
         Identity key = Identities.generate();
-        new GroupAuthority(party(party)).permit(key.id());
+        new GroupAuthority(party(party)).permit(key);
         return key;
     }
 

@@ -1,10 +1,14 @@
 package org.kingcobra.http.internal;
 
+import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
@@ -17,6 +21,16 @@ public final class Notes {
     public record Look(String party, String box) implements Query<Note> {}
 
     public record Censor(String party, String box) implements Command<Boolean> {}
+
+    /** Publishes {@link Whispered} for its caller alone. */
+    public record Whisper(String text) implements Command<Boolean> {}
+
+    public record Whispered(String text) {}
+
+    public record MayView(ClientId client) implements Query<Boolean> {}
+
+    /** Sends any command for its caller, as a service for batches would. */
+    public record Wrap(ByteString payload, boolean hasId) implements Command<String> {}
 
     public record Note(ClientId writer, String text, long count) {}
 
@@ -42,6 +56,19 @@ public final class Notes {
         });
         service.governed().command(Censor.class, (censor, call) -> true);
         service.event(Note.class, (party, reader) -> reader.isOf(party));
+        service.query(MayView.class, (query, reader) -> reader.mayView(query.client()));
+        service.event(Whispered.class, (client, reader) -> reader.mayView(new ClientId(ByteString.fromHex(client))));
+        service.command(Whisper.class, (whisper, call) -> {
+            call.publish(call.client().toHex(), new Whispered(whisper.text()));
+            return true;
+        });
+        service.command(Wrap.class, (wrap, call) -> {
+            Reply reply = wrap.hasId()
+                    ? call.call(new ExecuteOnce("wrapped", NamedRequest.TAG, wrap.payload()))
+                            .reply()
+                    : call.context().forward(NamedRequest.TAG, wrap.payload());
+            return reply.statusName();
+        });
         service.retainEvents(1_000, 1 << 20);
     }
 

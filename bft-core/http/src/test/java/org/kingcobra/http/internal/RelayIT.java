@@ -18,19 +18,27 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests.ListPermits;
+import org.kingcobra.bft.ClientRequests.ReplaceKey;
+import org.kingcobra.bft.ClientRequests.RevokeClient;
+import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NamedRequest;
@@ -38,6 +46,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
@@ -46,11 +55,15 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.http.HttpGateway;
@@ -97,10 +110,11 @@ class RelayIT {
     }
 
     private static RequestedOperation events(String party) {
-        ReadEvents query = new ReadEvents(
-                ReadEvents.Start.OLDEST,
-                ReadEvents.Position.START,
-                List.of(NamedRequest.topic(Notes.Note.class, party)));
+        return topic(NamedRequest.topic(Notes.Note.class, party));
+    }
+
+    private static RequestedOperation topic(String topic) {
+        ReadEvents query = new ReadEvents(ReadEvents.Start.OLDEST, ReadEvents.Position.START, List.of(topic));
         return read(new NamedRequest(
                         ReadEvents.nameFor("notes"),
                         RecordCodec.of(ReadEvents.class).encode(query))
@@ -128,6 +142,12 @@ class RelayIT {
                 .POST(HttpRequest.BodyPublishers.ofByteArray(envelope.toByteArray())));
     }
 
+    private HttpResponse<byte[]> postJson(String url, Map<String, Object> fields) {
+        return send(HttpRequest.newBuilder(URI.create(url))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(JsonText.of(fields).toStringUtf8())));
+    }
+
     private static void assertResponse(int status, String part, HttpResponse<byte[]> response) {
         String body = new String(response.body(), StandardCharsets.UTF_8);
         assertEquals(status, response.statusCode(), body);
@@ -135,7 +155,11 @@ class RelayIT {
     }
 
     private Reply relayed(ByteString envelope) {
-        HttpResponse<byte[]> response = post(relay, envelope);
+        return relayed(relay, envelope);
+    }
+
+    private Reply relayed(String gateway, ByteString envelope) {
+        HttpResponse<byte[]> response = post(gateway, envelope);
         assertResponse(200, "receipt", response);
         Decoded<Proven> checked = ProofFile.verify(ByteString.copyFrom(response.body()), group.config.chain());
         return assertInstanceOf(Proven.Answered.class, checked.toOptional().orElseThrow())
@@ -169,20 +193,143 @@ class RelayIT {
 
     @Test
     void aGovernedCommandIsAcceptedFromAPartyAndForbiddenToItsClient() throws IOException {
-        Function<String, HttpResponse<byte[]>> censor =
-                gateway -> send(HttpRequest.newBuilder(URI.create(gateway + "/notes/Censor"))
-                        .header("Content-Type", "application/json")
-                        .POST(HttpRequest.BodyPublishers.ofString("{\"party\":\"acme\",\"box\":\"x\"}")));
         RequestedOperation once =
                 command(new ExecuteOnce("id", NamedRequest.TAG, NamedRequest.payloadOf(new Notes.Censor("acme", "y"))));
 
-        HttpResponse<byte[]> pending = censor.apply(group.gateway(group.party("bank"), false));
-        assertResponse(202, "APPROVAL_RECORDED", pending);
-        assertTrue(ByteString.copyFrom(pending.body()).toStringUtf8().matches("(?s).*\"proposal\":\"\\d+\".*"));
-        assertResponse(403, "NOT_THE_AUTHORITY", censor.apply(group.gateway(carrier, false)));
+        assertResponse(
+                403,
+                "NOT_THE_AUTHORITY",
+                postJson(group.gateway(carrier, false) + "/notes/Censor", Map.of("party", "acme", "box", "x")));
         assertEquals(
                 "APPROVAL_RECORDED",
                 relayed(signed(Identities.wellKnown("bank"), once)).statusName());
+    }
+
+    @Test
+    void aRelayWithAPartysKeyLendsNeitherItsViewNorItsRights() throws IOException {
+        String ofParty = group.gateway(group.party("acme"), true);
+        Identity fellow = group.keyOf("acme");
+        Notes.MayView view = new Notes.MayView(acme.id());
+        RequestedOperation whispers = topic(ReadEvents.allSubjectsOf("Whispered"));
+        assertTrue(relayed(ofParty, signed(acme, command(new Notes.Whisper("private"))))
+                .isDone());
+
+        for (Identity reader : List.of(acme, Identities.wellKnown("acme"), fellow, Identities.wellKnown("bank"))) {
+            boolean sees = List.of(acme.id(), group.party("acme").key()).contains(reader.id());
+            for (RequestedOperation query : List.of(read(NamedRequest.payloadOf(view)), command(view))) {
+                assertEquals(
+                        sees,
+                        NamedRequest.answer(view, relayed(ofParty, signed(reader, query)))
+                                .orThrow());
+            }
+            assertEquals(
+                    sees,
+                    relayed(ofParty, signed(reader, whispers)).orThrow().text().contains("private"));
+        }
+        for (RequestedOperation operation : List.of(
+                command(new RevokeClient(acme.id())),
+                read(NamedRequest.payloadOf(new ListPermits(Optional.empty()))))) {
+            assertEquals(
+                    "NOT_THE_AUTHORITY",
+                    relayed(ofParty, signed(fellow, operation)).statusName());
+        }
+    }
+
+    @Test
+    void aReplacedKeyReadsNothingAndItsSuccessorReadsOn() throws IOException {
+        Identity old = group.keyOf("acme");
+        Identity next = Identities.generate();
+        String signing = group.gateway(group.connect(old), false);
+        String stream = signing + "/notes/events/Whispered?key=" + old.id().toHex();
+        RequestedOperation whispers =
+                topic(NamedRequest.topic(Notes.Whispered.class, old.id().toHex()));
+        ByteString heldBack = signed(old, whispers);
+        HttpResponse<Stream<String>> open = http.sendAsync(
+                        HttpRequest.newBuilder(URI.create(stream)).build(), HttpResponse.BodyHandlers.ofLines())
+                .join();
+        assertEquals(200, open.statusCode());
+
+        assertTrue(relayed(signed(old, command(ReplaceKey.signedBy(next, carrier.groupId(), old.id()))))
+                .isDone());
+        assertTrue(relayed(signed(next, command(new Notes.Whisper("later")))).isDone());
+
+        assertTrue(relayed(signed(next, whispers)).text().contains("later"));
+        assertResponse(403, "CLIENT_NOT_PERMITTED", post(relay, heldBack));
+        assertResponse(403, "CLIENT_NOT_PERMITTED", get(signing + "/notes/Look?party=acme&box=safe"));
+        assertResponse(403, "CLIENT_NOT_PERMITTED", get(stream));
+        String streamed = open.body().collect(Collectors.joining("\n"));
+        assertTrue(streamed.contains("CLIENT_NOT_PERMITTED") && !streamed.contains("later"), streamed);
+    }
+
+    @Test
+    void theNameOfASuccessorKeyStandsForItsClient() throws IOException {
+        Identity old = group.keyOf("depot");
+        Identity next = Identities.generate();
+        group.connect(old).call(ReplaceKey.signedBy(next, carrier.groupId(), old.id()));
+        group.config.keys().saveName("ada", next.id());
+
+        try (HttpGateway gateway =
+                HttpGateway.builder("127.0.0.1", 0).group(group.config).start(group.connect(next))) {
+            assertResponse(200, "true", get(gateway.url() + "/notes/MayView?client=ada"));
+        }
+    }
+
+    @Test
+    void aGatewayThatSignsServesNoRequestAboutClients() throws IOException {
+        String signing = group.gateway(carrier, false);
+        List<ApiSchema.Entry> entries = Describe.ask(carrier).entries().stream()
+                .filter(entry -> entry.name().matches("(clients|idempotency)\\..*"))
+                .toList();
+
+        assertTrue(entries.stream().anyMatch(entry -> entry.name().equals("clients.ReplaceKey")));
+        for (ApiSchema.Entry entry : entries) {
+            String path = "/" + entry.service() + "/" + entry.name().replaceFirst(".*\\.", "");
+            assertResponse(404, "UNKNOWN_PATH", postJson(signing + path, Map.of()));
+        }
+        assertThrows(IllegalArgumentException.class, () -> group.gateway(carrier, false, "clients"));
+        assertThrows(
+                IllegalArgumentException.class, () -> ServiceHarness.with(Services.mount(20, "clients", Notes::new)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noServiceWrapsTheReplacementOfAGatewaysKey(boolean hasId) throws IOException {
+        Identity key = group.keyOf("depot");
+        ByteString theft =
+                NamedRequest.payloadOf(ReplaceKey.signedBy(Identities.generate(), carrier.groupId(), key.id()));
+
+        assertResponse(
+                200,
+                "NOT_THE_AUTHORITY",
+                postJson(
+                        group.gateway(group.connect(key), false) + "/notes/Wrap",
+                        Map.of("payload", HexFormat.of().formatHex(theft.toByteArray()), "hasId", hasId)));
+    }
+
+    @Test
+    void aGatewayDoesNotSignWithAPartysKey() {
+        assertThrows(IllegalArgumentException.class, () -> group.gateway(group.party("acme"), false));
+        assertThrows(
+                IllegalArgumentException.class, () -> group.gateway(carrier.as(Identities.wellKnown("cargo")), false));
+    }
+
+    @Test
+    void aGatewayStopsServingWhenItsKeyBecomesTheAuthority() throws IOException {
+        GroupOptions options =
+                GroupOptions.DEFAULT.withClient(LoopbackGroup.PATIENT).withAuthority(acme.id());
+        try (ReplicaGroup embedded = Replicas.embedded(1, options, Notes.mounts());
+                HttpGateway gateway = HttpGateway.builder("127.0.0.1", 0).start(embedded.client(bank))) {
+            String view =
+                    gateway.url() + "/notes/MayView?client=" + carrier.key().toHex();
+            assertResponse(200, "false", get(view));
+
+            new GroupAuthority(embedded.client(acme))
+                    .transferTo(
+                            Authority.of(bank.id()),
+                            GroupAuthority.proveKey(embedded.genesis().groupId(), bank));
+
+            assertResponse(403, "KEY_OF_THE_AUTHORITY", get(view));
+        }
     }
 
     @Test

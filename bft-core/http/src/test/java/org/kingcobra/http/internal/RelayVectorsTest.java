@@ -40,10 +40,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.ClientRequests.PermitClient;
+import org.kingcobra.bft.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Permit.KeyRecovery;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
@@ -200,6 +203,7 @@ class RelayVectorsTest {
         all.put("seed", hex(SEED)).put("result", hex(RESULT)).set("trust", trust);
         addReceipts(addRequests());
         addSpellings(schema.build());
+        addKeyStatements();
         ArrayNode roots = all.putArray("roots");
         IntStream.rangeClosed(1, 20)
                 .forEach(count ->
@@ -210,6 +214,25 @@ class RelayVectorsTest {
             Files.writeString(FILE, text);
         }
         assertEquals(json.readTree(text), json.readTree(FILE.toFile()), "Clients in other languages rely on " + FILE);
+    }
+
+    private void addKeyStatements() {
+        for (PermitClient permit : List.of(
+                PermitClient.signedBy(CALLER, FIRST.groupId(), "acme", KeyRecovery.BY_PARTY),
+                PermitClient.signedBy(CALLER, FIRST.groupId(), "", KeyRecovery.NONE))) {
+            all.withArray("consents")
+                    .addObject()
+                    .put("key", permit.key().toHex())
+                    .put("party", permit.party())
+                    .put("recovery", permit.recovery().name())
+                    .put("consent", hex(permit.consent()));
+        }
+        ReplaceKey replace = ReplaceKey.signedBy(
+                CALLER, FIRST.groupId(), Identities.wellKnown("ada").id());
+        all.putObject("successor")
+                .put("client", replace.client().toHex())
+                .put("newKey", replace.newKey().toHex())
+                .put("proof", hex(replace.proof()));
     }
 
     private void addSpellings(ApiSchema schema) throws IOException {

@@ -25,8 +25,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests.AssignRole;
+import org.kingcobra.bft.ClientRequests.PermitClient;
+import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
@@ -61,6 +66,13 @@ class TypeScriptClientIT {
             foreign query: RefusedError, NOT_YOURS
             foreign events: RefusedError, NOT_A_READER
             events: in order true, resumed with 28 29
+            key of another client: RefusedError, PERMIT_REFUSED
+            replacement withheld: NoAnswerError, CLIENT_NOT_PERMITTED
+            replaced: same id true, count 30, earlier request id 29
+            old key: NoAnswerError, CLIENT_NOT_PERMITTED; NoAnswerError, CLIENT_NOT_PERMITTED
+            replacement repeated: same id true, count 31
+            its answer lost: same id true, count 32
+            lost key: same id true, count 33
             """;
 
     private final Closer closer = Closer.create();
@@ -128,14 +140,13 @@ class TypeScriptClientIT {
                 archive.toString(),
                 "openapi-typescript@7.13.0",
                 "typescript@5.9.3");
-        String described = group.gateway(group.party("depot"), /* isRelay= */ false) + "/openapi.json";
-        run(project + "/node_modules/.bin/openapi-typescript", described, "-o", project + "/api.d.ts");
+        Files.writeString(folder.resolve("openapi.json"), OpenApi.of(Describe.ask(group.party("depot"))));
+        run(project + "/node_modules/.bin/openapi-typescript", "openapi.json", "-o", project + "/api.d.ts");
         Path source = Files.copy(folder.resolve("test/typed.mts"), project.resolve("typed.mts"));
         run(project + "/node_modules/.bin/tsc", "--strict", "--module", "nodenext", source.toString());
 
         String seed = "07".repeat(32);
-        new GroupAuthority(group.party("depot"))
-                .permit(Identities.fromSeed(ByteString.fromHex(seed)).id());
+        new GroupAuthority(group.party("depot")).permit(Identities.fromSeed(ByteString.fromHex(seed)));
         String pem = pemOf(seed);
         assertEquals(
                 "depot [\"hello\",\"1\"]\nNote HELLO\n",
@@ -178,8 +189,14 @@ class TypeScriptClientIT {
     /** Does what a report asks for, and returns its part of the story. */
     private String handle(String report) {
         String argument = report.substring(report.indexOf(' ') + 1);
-        if (report.startsWith("permit ")) {
-            new GroupAuthority(group.party("acme")).permit(new ClientId(ByteString.fromHex(argument)));
+        if (report.startsWith("registrar ")) {
+            String[] parts = argument.split(":", 2);
+            ClientId key = new ClientId(ByteString.fromHex(parts[0]));
+            Client acme = group.party("acme");
+            assertEquals(
+                    key,
+                    acme.call(new PermitClient(key, "acme", Permit.KeyRecovery.NONE, ByteString.fromHex(parts[1]))));
+            acme.call(new AssignRole(key, Permit.Role.RECOVERY_REGISTRAR));
             return "";
         } else if (report.startsWith("receipt ")) {
             return ProofFile.verify(ByteString.fromHex(argument), group.config.chain())

@@ -15,7 +15,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.ConcurrencyLimit.Departure;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
-import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.session.ReadResults;
@@ -140,7 +140,7 @@ final class UnorderedReads<C> {
                 || (needsSignatures && !isNeverOrdered(asked))
                 || asked.operation().payload().size() > Limits.UNORDERED_QUERY_BYTES_MAX) {
             order(asked);
-        } else if (limit.room(open.size(), nowMicros) == 0 && asksForSchema(asked)) {
+        } else if (limit.room(open.size(), nowMicros) == 0 && asksFor(Describe.class, asked)) {
             begin(asked, nowMicros); // It is cheap, and other calls and health checks wait for it.
         } else {
             waiting.add(asked);
@@ -178,16 +178,13 @@ final class UnorderedReads<C> {
 
     /** The schema and the reason of a refusal are no state: releases may word them differently, so an ordered read is refused. */
     private static boolean isNeverOrdered(Asked<?> read) {
-        return asksForSchema(read)
-                || (read.operation().service() == NamedRequest.TAG
-                        && NamedRequest.decode(read.operation().payload(), Explain.class)
-                                .isPresent());
+        return asksFor(Describe.class, read) || asksFor(Explain.class, read);
     }
 
-    private static boolean asksForSchema(Asked<?> read) {
-        return read.operation().service() == NamedRequest.TAG
-                && NamedRequest.decode(read.operation().payload(), Describe.class)
-                        .isPresent();
+    private static boolean asksFor(Class<?> type, Asked<?> read) {
+        RequestedOperation query = UserRequest.unwrap(read.operation());
+        return query.service() == NamedRequest.TAG
+                && NamedRequest.decode(query.payload(), type).isPresent();
     }
 
     void receive(int replica, long number, ReadResponse answer, long nowMicros) {
@@ -335,10 +332,9 @@ final class UnorderedReads<C> {
     }
 
     private void order(Asked<C> read) {
-        ByteString command =
-                CoreCommands.read(read.operation().service(), read.operation().payload());
-        ordered.add(
-                new Asked<>(new RequestedOperation(CoreCommands.TAG, command), read.caller(), read.deadlineMicros()));
+        RequestedOperation query = read.operation();
+        ordered.add(new Asked<>(
+                UserRequest.ordered(query.service(), query.payload()), read.caller(), read.deadlineMicros()));
     }
 
     long nextWakeMicros() {

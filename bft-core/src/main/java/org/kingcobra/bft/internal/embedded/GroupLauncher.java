@@ -40,13 +40,12 @@ public final class GroupLauncher implements Replicas.Launcher {
         DeterminismCheck.beforeStart(List.of(mounts));
         List<Identity> identities = identities(new GroupSize(n).n() + options.standbys(), options);
         List<ClientId> keys = identities.stream().map(Identity::id).toList();
-        Genesis genesis = new Genesis(
-                        options.nonce().orElseGet(Identities::nonce), keys.subList(0, n), options.authority())
-                .withStandbys(keys.subList(n, keys.size()));
+        Genesis genesis =
+                GroupFolder.newGenesis(options.nonce().orElseGet(Identities::nonce), keys, n, options.governingKeys());
         String engine = options.engine().orElse(EmbeddedGroup.ENGINE);
         checkArgument(
-                options.authority().isEmpty() || engine.equals(EmbeddedGroup.ENGINE),
-                "withAuthority requires the default engine, %s",
+                options.governingKeys().isEmpty() || engine.equals(EmbeddedGroup.ENGINE),
+                "a group with parties or withAuthority requires the default engine, %s",
                 EmbeddedGroup.ENGINE);
         checkArgument(
                 options.standbys() == 0 || options.folder().isEmpty(),

@@ -7,6 +7,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -214,6 +215,17 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         return attach(identity, nextInstance(), clientOptions, budget);
     }
 
+    /** The most advanced replica has executed each replacement that was answered. */
+    @Override
+    public ClientId clientOf(ClientId key) {
+        return replicas.stream()
+                .filter(replica -> replica.stateTime().hasReplacedKeys())
+                .max(Comparator.comparing(ReplicaHandle::isRunning)
+                        .thenComparingLong(replica -> replica.stateTime().sequence()))
+                .map(replica -> replica.inspect(state -> state.requester(key).client()))
+                .orElse(key);
+    }
+
     /** The ids look random, but equal runs have equal ones. A restart has a higher first number. */
     private long nextInstance() {
         return Digest.hasher()
@@ -260,10 +272,10 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         synchronized (clients) {
             long fresh = freshOperation();
             nextNumbers.values().removeIf(number -> number <= fresh); // A returning key continues from there.
-            nextNumbers.merge(client.id(), client.nextNumber(), Math::max);
+            nextNumbers.merge(client.key(), client.nextNumber(), Math::max);
             replicas.forEach(replica -> replica.replies().detach(client.instance()));
             clients.remove(client.instance());
-            instances.remove(client.id());
+            instances.remove(client.key());
         }
     }
 
@@ -407,7 +419,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         if (!wasClosed) {
             clocks.stop();
             clients.values().stream()
-                    .filter(client -> configurations().lastWith(client.id()).isEmpty())
+                    .filter(client -> configurations().lastWith(client.key()).isEmpty())
                     .toList()
                     .forEach(GroupClient::close);
             beforeClose();

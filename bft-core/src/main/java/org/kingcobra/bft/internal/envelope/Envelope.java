@@ -60,12 +60,22 @@ public record Envelope(
 
     /** The refusal of its commands, unless they may run at this agreed time. */
     public Optional<Reply> refusalAt(long nowMicros) {
-        if (nowMicros <= deadlineMicros && deadlineMicros - nowMicros <= Limits.ENVELOPE_LIFETIME_MICROS) {
+        return refusalAt(nowMicros, Limits.ENVELOPE_LIFETIME_MICROS);
+    }
+
+    public Optional<Reply> refusalAt(long nowMicros, long lifetimeMicros) {
+        if (nowMicros <= deadlineMicros && deadlineMicros - nowMicros <= lifetimeMicros) {
             return Optional.empty();
         }
-        return Optional.of(Reply.refused(
+        return Optional.of(untimely(
                 nowMicros > deadlineMicros ? CoreStatus.DEADLINE_EXCEEDED : CoreStatus.DEADLINE_TOO_DISTANT,
-                Instant.EPOCH.plus(nowMicros, ChronoUnit.MICROS).toString()));
+                nowMicros));
+    }
+
+    /** A refusal that reports the agreed time, with which the client can sign again. */
+    public static Reply untimely(CoreStatus status, long nowMicros) {
+        return Reply.refused(
+                status, Instant.EPOCH.plus(nowMicros, ChronoUnit.MICROS).toString());
     }
 
     /** The memory that the envelope takes, for the limits of caches and pools. */

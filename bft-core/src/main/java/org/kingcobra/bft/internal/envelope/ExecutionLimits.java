@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.envelope;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.math.LongMath;
-import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Journal;
 
@@ -94,11 +93,6 @@ public record ExecutionLimits(
     /** The heap of one replica with a folder, from which {@link #withinHeap} has made these limits. */
     public long heapBytes() {
         return storedBytesMax / STORED_PER_HEAP;
-    }
-
-    /** The most client keys that one party may ever permit. Those of all parties fit into the client table. */
-    public int keysPerPartyMax() {
-        return Math.max(INSTANCES_MIN, clientsMax / Authority.KEYS_MAX);
     }
 
     /** The most windows of one key. Only a group with a very small table has fewer than the fixed limit. */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.RefusedException;
@@ -47,6 +48,10 @@ final class BatchExecution {
     private final List<BatchOutcome.Answer> events = new ArrayList<>();
     private final List<EnvelopeWork> workDone = new ArrayList<>();
     private final WorkShares shares;
+
+    /** The requests of users that the current envelope has run, by the index of their operation. */
+    private final Map<Integer, UserRequest> users = new LinkedHashMap<>();
+
     private int commandIndex;
     private long answerBytes;
     private long dueSteps;
@@ -89,18 +94,20 @@ final class BatchExecution {
                     ByteString.EMPTY);
             return false;
         }
-        String party = env.state().parties.partyOf(envelope.client()).orElse("");
+        String party = env.state().parties.partyOfSigner(envelope.client()).orElse("");
         ClientSession session = sessions.open(envelope.sender(), party);
         session.raiseFloor(envelope.floor());
         boolean isSignersCost = execute(envelope, party, session);
         sessions.close(session);
+        users.values().forEach(user -> user.spendNumber(sessions, party));
+        users.clear();
         return isSignersCost;
     }
 
     private ByteString recalled(ClientInstance sender, long first, int count) {
         return SessionCodec.answer(
                 sender,
-                env.state().parties.partyOf(sender.client()).orElse(""),
+                env.state().parties.partyOfSigner(sender.client()).orElse(""),
                 first,
                 env.state().clients.recall(sender, first, count));
     }
@@ -123,10 +130,11 @@ final class BatchExecution {
         ClientId account = env.state().parties.turnOf(envelope.client());
         WorkShares.Share share = shares.of(account);
         boolean isReplica = env.state().configurations.at(sequence).replicaIdOf(envelope.client()) >= 0;
-        boolean isPermitted = env.permits(envelope.client());
+
         boolean isSuspended = env.state().parties.isSuspended(envelope.client());
         IntFunction<Reply> ofClient = index -> {
             RequestedOperation operation = envelope.operations().get(index);
+            boolean isPermitted = env.permits(envelope.client()); // The previous operation may have replaced the key.
             // Admission limits the envelopes of a suspended party, so one operation in each also limits its work.
             boolean mayRun =
                     isPermitted && (!isSuspended || (index == 0 && CoreCommands.survivesSuspension(operation)));
@@ -149,7 +157,7 @@ final class BatchExecution {
         long timeBefore = now();
         List<Reply> replies =
                 execution.replies(resultBytes -> hasCapacityAfter(resultBytes) && (isReplica || share.left(0) >= 0));
-        ByteString leaf = SessionCodec.answer(envelope, party, replies);
+        ByteString leaf = SessionCodec.answer(envelope, partyInReceipt(replies, party), replies);
         share.answered(execution.repeats(), leaf.size());
         boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
                 && replies.get(replies.size() - 1).is(CoreStatus.AHEAD);
@@ -189,8 +197,21 @@ final class BatchExecution {
         return reported(envelope, index, execute(envelope, index));
     }
 
+    /** A receipt has one operation. If a user has signed that, the receipt names the user's party. */
+    private String partyInReceipt(List<Reply> replies, String sendersParty) {
+        UserRequest user = replies.size() == 1 && !UserRequest.refusesDelivery(replies.get(0)) ? users.get(0) : null;
+        return user == null
+                ? sendersParty
+                : env.state().parties.ownerOf(user.id().client()).orElse("");
+    }
+
     private Reply reported(Envelope envelope, int index, Reply reply) {
-        if (!EnvelopeExecution.isPutOff(reply)) {
+        UserRequest user = users.isEmpty() ? null : users.get(index);
+        if (EnvelopeExecution.isPutOff(reply)) {
+            users.remove(index);
+        } else if (user != null) {
+            listener.executed(user.id(), user.operation(), reply);
+        } else {
             listener.executed(envelope.operationId(index), envelope.operations().get(index), reply);
         }
         return reply;
@@ -218,14 +239,24 @@ final class BatchExecution {
 
     private Reply execute(Envelope envelope, int index) {
         RequestedOperation operation = envelope.operations().get(index);
+        if (operation.service() != UserRequest.TAG || envelope.refusalAt(now()).isPresent()) {
+            return execute(envelope, index, envelope.operationId(index), operation);
+        } else if (env.journal().work().stepsLeft() < UserRequest.stepsToVerify(operation)) {
+            return EnvelopeExecution.PUT_OFF;
+        }
+        return env.commands()
+                .verify(envelope.client(), operation)
+                .map(user -> user.refusal(env.state(), sequence, users.values()).orElseGet(() -> {
+                    users.put(index, user);
+                    return execute(envelope, index, user.id(), user.operation());
+                }))
+                .orElseGet(UserRequest::invalid);
+    }
+
+    private Reply execute(Envelope envelope, int index, OperationId id, RequestedOperation operation) {
         long timeBefore = now();
         Ordered command = new Ordered(
-                sequence,
-                commandIndex++,
-                envelope.operationId(index),
-                operation.payload(),
-                timeBefore,
-                new Origin(envelope.bytes(), index));
+                sequence, commandIndex++, id, operation.payload(), timeBefore, new Origin(envelope.bytes(), index));
         int mark = env.journal().mark();
         Optional<Reply> untimely =
                 envelope.refusalAt(timeBefore).filter(refusal -> CoreCommands.hasDeadline(operation));
@@ -248,7 +279,10 @@ final class BatchExecution {
         return reply;
     }
 
-    private Transition runGuarded(Ordered command, int tag) {
+    private Transition runGuarded(Ordered signed, int tag) {
+        // The executor's own commands concern keys, and a service sees only the key's client.
+        Ordered command =
+                tag == CoreCommands.TAG ? signed : signed.as(env.state().parties.clientOf(signed.client()));
         CommandContext context = new CommandContext(env, command);
         if (tag == CoreCommands.TAG) {
             env.meter().name(RequestKind.COMMAND, CoreState.NAME, "(untyped)");

@@ -24,18 +24,22 @@ import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 
 /**
  * The typed requests of the executor itself. It answers {@link ListLateWork}, and offers the {@link StorageLimit} as a group
- * setting, through the same two requests as a service offers its settings.
+ * setting, through the same two requests as a service offers its settings. It passes the requests about clients to the
+ * {@link PermitService}.
  */
 final class CoreSettings implements RequestTarget {
     private static final String COMMAND = CoreState.NAME + ChangeSetting.COMMAND;
     private static final String QUERY = CoreState.NAME + ChangeSetting.QUERY;
     private static final String LATE_WORK = RecordCodec.of(ListLateWork.class).name();
 
+    private final PermitService clients;
     private final StorageLimit limit;
     private final boolean hasAuthority;
     private final Supplier<ListLateWork.Listing> lateWork;
 
-    CoreSettings(StorageLimit limit, boolean hasAuthority, Supplier<ListLateWork.Listing> lateWork) {
+    CoreSettings(
+            StorageLimit limit, boolean hasAuthority, Supplier<ListLateWork.Listing> lateWork, PermitService clients) {
+        this.clients = clients;
         this.limit = limit;
         this.hasAuthority = hasAuthority;
         this.lateWork = lateWork;
@@ -43,12 +47,18 @@ final class CoreSettings implements RequestTarget {
 
     @Override
     public boolean handles(String name) {
-        return name.equals(LATE_WORK) || ((name.equals(COMMAND) || name.equals(QUERY)) && hasLimit());
+        return clients.handlers().handles(name)
+                || name.equals(LATE_WORK)
+                || ((name.equals(COMMAND) || name.equals(QUERY)) && hasLimit());
     }
 
     @Override
     public boolean hasSetting(String name) {
         return name.equals(STORED_MEBIBYTES_MAX) && hasLimit();
+    }
+
+    private boolean isAboutClients(NamedRequest request) {
+        return clients.handlers().handles(request.name());
     }
 
     private boolean hasLimit() {
@@ -58,6 +68,7 @@ final class CoreSettings implements RequestTarget {
     /** Without an authority, no client can send the command. */
     @Override
     public void describe(ApiSchema.Builder schema) {
+        clients.handlers().describe(schema);
         if (hasAuthority && hasLimit()) {
             schema.add(COMMAND, entry(ApiSchema.Kind.COMMAND, ChangeSetting.class, ActiveSetting.class));
             schema.add(
@@ -72,7 +83,9 @@ final class CoreSettings implements RequestTarget {
 
     @Override
     public Reply call(NamedRequest request, Ordered command, Context context) {
-        if (!request.name().equals(COMMAND)) {
+        if (isAboutClients(request)) {
+            return clients.call(request, command, context);
+        } else if (!request.name().equals(COMMAND)) {
             return list(request);
         } else if (!command.client().equals(ClientId.AUTHORITY)) {
             return context.propose(request.encode());
@@ -83,6 +96,9 @@ final class CoreSettings implements RequestTarget {
 
     @Override
     public Reply ask(NamedRequest query, Requester reader) {
+        if (isAboutClients(query)) {
+            return clients.handlers().ask(query, reader);
+        }
         return query.name().equals(COMMAND)
                 ? Reply.refused(CoreStatus.NOT_READABLE, CoreReason.NOT_A_QUERY.with(query.name()))
                 : list(query);
@@ -102,7 +118,9 @@ final class CoreSettings implements RequestTarget {
 
     @Override
     public void check(NamedRequest request) {
-        if (request.name().equals(COMMAND)) {
+        if (isAboutClients(request)) {
+            clients.handlers().check(request);
+        } else if (request.name().equals(COMMAND)) {
             limit.check(mebibytesOf(request));
         }
     }

@@ -21,6 +21,7 @@ import org.kingcobra.bft.internal.governance.Configurations;
 import org.kingcobra.bft.internal.governance.Erasure;
 import org.kingcobra.bft.internal.governance.Memberships;
 import org.kingcobra.bft.internal.governance.PartyKeys;
+import org.kingcobra.bft.internal.governance.PermitTable;
 import org.kingcobra.bft.internal.governance.PermittedClients;
 import org.kingcobra.bft.internal.governance.ReplicaAvailability;
 import org.kingcobra.bft.internal.governance.ReplicaStarts;
@@ -29,6 +30,7 @@ import org.kingcobra.bft.internal.governance.ServiceVersions;
 import org.kingcobra.bft.internal.governance.SettingVotes;
 import org.kingcobra.bft.internal.governance.StorageLimit;
 import org.kingcobra.bft.internal.session.ClientTable;
+import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.wire.AgreedTimeState;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.Configuration;
@@ -77,6 +79,7 @@ final class CoreState {
     final ReplicatedCell<Memberships> memberships;
     final ClientTable clients;
     final Configurations configurations;
+    final PermitTable permits;
     final PartyKeys parties;
     final PermittedClients permitted;
     final FormerPartyCleanup sweeps;
@@ -89,6 +92,9 @@ final class CoreState {
     final ReplicaAvailability attendance;
     final StorageLimit storageLimit;
     final SettingVotes settingVotes;
+
+    /** Its maps on disk. */
+    final List<RunMap> maps;
 
     private final ExecutionLimits rules;
 
@@ -104,8 +110,9 @@ final class CoreState {
         // Nothing changes in a group without an authority, so its state leaves these collections out.
         StateSpace governed = !genesis.authorityKeys().isEmpty() ? space : new StateSpace(NAME, journal);
         configurations = new Configurations(genesis, governed, memberships, rules);
-        parties = new PartyKeys(governed, configurations, rules);
-        permitted = new PermittedClients(governed, configurations, parties);
+        permits = new PermitTable(space);
+        parties = new PartyKeys(governed, configurations, permits);
+        permitted = new PermittedClients(governed, configurations, parties, permits);
         sweeps = new FormerPartyCleanup(governed, parties);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
@@ -122,6 +129,7 @@ final class CoreState {
                         || convictions.convictedMembers().contains(key));
         settingVotes = new SettingVotes(space);
         space.enter(Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ADDED_LATER));
+        maps = List.copyOf(space.collections(RunMap.class));
     }
 
     /**
@@ -137,6 +145,7 @@ final class CoreState {
         time.set(old.time.get().withClocks(time.get().clocks()));
         old.events.topics.view().forEach(events.topics::put);
         events.highestForgotten.set(old.events.highestForgotten.get());
+        permits.inherit(old.permits);
         parties.inherit(old.parties);
         permitted.inherit(old.permitted);
         sweeps.inherit(old.sweeps);

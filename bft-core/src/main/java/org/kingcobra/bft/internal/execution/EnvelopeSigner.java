@@ -43,8 +43,11 @@ public final class EnvelopeSigner {
 
     /** A signer whose deadlines count from an agreed time that the group has reached. Without this call they count from 0. */
     public EnvelopeSigner at(long epochMicros) {
-        return new EnvelopeSigner(
-                group, identity, instance, LongMath.saturatedAdd(epochMicros, Limits.ENVELOPE_LIFETIME_MICROS));
+        return until(LongMath.saturatedAdd(epochMicros, Limits.ENVELOPE_LIFETIME_MICROS));
+    }
+
+    EnvelopeSigner until(long epochMicros) {
+        return new EnvelopeSigner(group, identity, instance, epochMicros);
     }
 
     /**
@@ -53,8 +56,7 @@ public final class EnvelopeSigner {
      */
     public Optional<ByteString> signWithdrawal(long firstOperation, long floor, List<RequestedOperation> operations) {
         return operations.stream().allMatch(CoreCommands::hasDeadline)
-                ? Optional.of(new EnvelopeSigner(group, identity, instance, WITHDRAWN_MICROS)
-                        .sign(firstOperation, floor, operations))
+                ? Optional.of(until(WITHDRAWN_MICROS).sign(firstOperation, floor, operations))
                 : Optional.empty();
     }
 

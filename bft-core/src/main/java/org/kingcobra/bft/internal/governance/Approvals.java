@@ -71,7 +71,7 @@ public final class Approvals {
     private record Outcome(Digest decision, Reply reply) {}
 
     /** The number of each executed proposal, by the digest of its id. It never shrinks, so it lies on disk. */
-    public final RunMap executedIds;
+    private final RunMap executedIds;
 
     private final Configurations configurations;
     private final Journal journal;

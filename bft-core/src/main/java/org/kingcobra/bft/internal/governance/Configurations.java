@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
@@ -143,7 +143,7 @@ public final class Configurations {
     }
 
     /** On the authority's command that names its successor. The old keys govern until the link is complete. */
-    public Reply transfer(AuthorityCommandProto command, Function<ClientId, Optional<String>> ownerOf) {
+    public Reply transfer(AuthorityCommandProto command, BiPredicate<ClientId, String> mayHoldOffice) {
         return propose(
                 now -> {
                     Authority next = successor(command.getAuthority());
@@ -154,14 +154,13 @@ public final class Configurations {
                                             .equals(Authority.CODEC.encode(
                                                     now.authority().orElseThrow()))
                                     : now.parties().isEmpty());
-                    next.parties()
-                            .forEach((key, party) -> CoreReason.PARTY_KEY_TAKEN.check(
-                                    party.equals(now.parties().get(key))
-                                            || (!key.isKeyless()
-                                                    && ownerOf.apply(key)
-                                                            .orElse(party)
-                                                            .equals(party)),
-                                    party));
+                    for (ClientId key : next.keys()) {
+                        CoreReason.AUTHORITY_KEY_TAKEN.check(
+                                !key.isKeyless()
+                                        && mayHoldOffice.test(
+                                                key, next.parties().getOrDefault(key, "")),
+                                key.abbreviated());
+                    }
                     checkLostKey(now.authority().orElseThrow(), next, command.getLostKeyOf());
                     checkReplicas(now, next, command.getReplicasList());
                     return changed(next, command.getReplicasList());
@@ -327,5 +326,13 @@ public final class Configurations {
             chain = chain.trusting(List.of(signed));
         }
         return Reply.DONE;
+    }
+
+    /** Whether the configuration that awaits its endorsements gives this key an office that it lacks now. */
+    boolean isDesignated(ClientId key) {
+        return isProposed()
+                && !chain.newest().isAuthorityKey(key)
+                && (proposal().configuration().isAuthorityKey(key)
+                        || proposal().configuration().replicaIdOf(key) >= 0);
     }
 }

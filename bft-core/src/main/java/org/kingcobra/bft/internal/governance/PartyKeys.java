@@ -1,22 +1,20 @@
 package org.kingcobra.bft.internal.governance;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.crypto.SignatureCheck;
-import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -26,57 +24,74 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.StorageBudget;
-import org.kingcobra.bft.state.WorkMeter;
 
-/**
- * The party of each key, and each party's ordered bytes and suspension, as replicated state.
+/** The client and the party of each key, and each party's ordered bytes and suspension, as replicated state.
  *
- * <p>A party's replica sees the permits of its rivals before they are ordered, so it could claim their keys first. A claim
- * therefore binds a key only if that key has signed it. A claim without this consent yields to one with it, and gives no right to
- * the key's coins. A bound key stays with its party when it is revoked, or another party could bring a stolen key back.
+ * <p>Signatures, connections and sessions belong to keys, but services know only clients. A client's id is its first key. A party is a
+ * client too, whose keys the chain of configurations records. Any key of a client stands for that client here, so a signer must first
+ * pass {@link #isCurrent}.
  */
 public final class PartyKeys implements Accounts {
-    /** A page of this many permits has at most 16 KiB. */
-    private static final int LISTED_MAX = 120;
-
-    private static final int DROPPED_MAX = 2_048;
-    private static final int SCAN_STEPS = 4;
-    private static final int SIGNATURE_STEPS = 8_192;
 
     private final Configurations configurations;
-    private final WorkMeter work;
-    private final ReplicatedMap<ClientId, Permit> permits;
-    private final ReplicatedMap<String, Long> keysByParty;
+    private final PermitTable permits;
+
+    /** The parties' keys and ids from before a recovery, which leaves the chain of configurations behind. */
+    private final ReplicatedMap<ClientId, String> inheritedKeys;
+
+    private final ReplicatedMap<String, ClientId> inheritedIds;
     private final ReplicatedMap<String, Long> orderedBytes;
     private final ReplicatedMap<String, Long> disputableBytes;
     private final ReplicatedMap<String, Boolean> suspended;
-    private final int keysPerPartyMax;
 
-    // These two caches follow from the chain of configurations.
+    // These caches follow from the chain of configurations.
     private final Map<ClientId, String> ownKeys = new TreeMap<>();
     private final Map<String, ClientId> accounts = new TreeMap<>();
+    private final Map<String, ClientId> ids = new TreeMap<>();
     private long cachedConfiguration = -1;
 
-    public PartyKeys(StateSpace space, Configurations configurations, ExecutionLimits rules) {
+    public PartyKeys(StateSpace space, Configurations configurations, PermitTable permits) {
         this.configurations = configurations;
-        this.work = space.work();
-        this.permits = space.map("clients-of-parties", Codec.CLIENT, RecordCodec.of(Permit.class));
-        this.keysByParty = space.map("keys-by-party", Codec.STRING, Codec.LONG);
+        this.permits = permits;
+        this.inheritedKeys = space.map("party-keys", Codec.CLIENT, Codec.STRING);
+        this.inheritedIds = space.map("party-ids", Codec.STRING, Codec.CLIENT);
         this.orderedBytes = space.map("ordered-bytes", Codec.STRING, Codec.LONG);
         this.disputableBytes = space.map("disputable-bytes", Codec.STRING, Codec.LONG);
         this.suspended = space.map("suspended-parties", Codec.STRING, RecordCodec.of(Boolean.class));
-        this.keysPerPartyMax = rules.keysPerPartyMax();
     }
 
-    /** Takes over the keys of a recovered group. Its chain stays behind, so the parties' former keys become banned permits. */
+    /** Takes over the parties of a recovered group. */
     public void inherit(PartyKeys old) {
+        Stream.concat(
+                        newest().authority().stream().flatMap(all -> all.keys().stream()),
+                        newest().members().values().stream().map(Configuration.Member::key))
+                .forEach(key -> checkArgument(
+                        old.mayHoldOffice(key, newest().parties().getOrDefault(key, "")),
+                        "key %s belongs to a client or another party, or was replaced: generate a new one",
+                        key.abbreviated()));
         old.suspended.view().forEach(suspended::put);
-        old.permits.view().values().forEach(this::store);
-        old.ownKeys().forEach((key, party) -> {
-            if (!ownKeys().containsKey(key)) {
-                store(new Permit(key, party, Permit.State.BANNED, /* hasConsented= */ true, key, 0));
-            }
-        });
+        old.ownKeys().forEach(inheritedKeys::put);
+        old.ids.forEach(inheritedIds::put);
+        clearCache();
+    }
+
+    public boolean hasReplacedKeys() {
+        return permits.hasSuccessorKeys() || ownKeys().size() > ids.size();
+    }
+
+    /** Must follow a restore. */
+    public void clearCache() {
+        cachedConfiguration = -1;
+        permits.clearCache();
+    }
+
+    /** Whether a key can govern or run a replica without taking over another client. The party is empty for other offices than its own key. */
+    public boolean mayHoldOffice(ClientId key, String party) {
+        return isCurrent(key)
+                && (party.isEmpty() || ownKeys().getOrDefault(key, party).equals(party))
+                && permits.find(key)
+                        .map(permit -> party.isEmpty() && permit.party().isEmpty() && permit.replacements() == 0)
+                        .orElse(true);
     }
 
     private Configuration newest() {
@@ -88,25 +103,78 @@ public final class PartyKeys implements Accounts {
         if (cachedConfiguration != newest().number()) {
             cachedConfiguration = newest().number();
             ownKeys.clear();
-            configurations.chain().newestFirst().forEach(each -> ownKeys.putAll(each.parties()));
+            ids.clear();
+            configurations
+                    .chain()
+                    .newestFirst()
+                    .forEach(each -> each.parties().forEach((key, party) -> {
+                        ownKeys.put(key, party);
+                        ids.put(party, key);
+                    }));
+            ownKeys.putAll(inheritedKeys.view());
+            ids.putAll(inheritedIds.view());
         }
         return ownKeys;
     }
 
-    /** The party that holds a key, or has permitted it. A party may have claimed a key that the group has since given an office. */
-    public Optional<String> partyOf(ClientId key) {
-        Map<ClientId, String> parties = newest().parties();
-        if (parties.isEmpty() || ownKeys().containsKey(key) || newest().replicaIdOf(key) >= 0) {
-            return Optional.ofNullable(parties.get(key));
-        }
-        return permits.get(key)
-                .filter(permit -> permit.state() == Permit.State.PERMITTED)
-                .map(Permit::party)
-                .filter(parties::containsValue);
+    /** The id of the client whose current or former key this is. */
+    public ClientId clientOf(ClientId key) {
+        String party = ownKeys().get(key);
+        return party != null
+                ? requireNonNull(ids.get(party))
+                : permits.find(key).map(Permit::client).orElse(key);
     }
 
-    public Requester requester(ClientId key) {
-        return Requester.of(key, partyOf(key));
+    /** The key that signs for a client now. It is keyless for a party that has left, whose id may be a stolen key. */
+    public ClientId keyOf(ClientId client) {
+        String party = ownKeys().get(client);
+        if (party == null) {
+            return permits.find(client).map(Permit::key).orElse(client);
+        }
+        return newest().authority().stream()
+                .flatMap(all -> all.keys().stream())
+                .filter(key -> party.equals(ownKeys.get(key)))
+                .findFirst()
+                .orElseGet(() -> accountOf(party));
+    }
+
+    /** False for a key that was replaced, or whose party has left. */
+    public boolean isCurrent(ClientId key) {
+        return ownKeys().containsKey(key)
+                ? newest().isAuthorityKey(key)
+                : keyOf(key).equals(key);
+    }
+
+    /** Whether a party or a replica has ever had this key, or the group is about to give it an office. */
+    public boolean isPartyOrReplica(ClientId key) {
+        return ownKeys().containsKey(key)
+                || configurations.chain().lastWith(key).isPresent()
+                || configurations.isDesignated(key);
+    }
+
+    /** The present party that is this client, or permits it. */
+    public Optional<String> partyOf(ClientId client) {
+        if (partyCount() == 0 || newest().replicaIdOf(client) >= 0) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(ownKeys().get(client))
+                .or(() -> permits.find(client)
+                        .filter(permit -> permit.state() == Permit.State.PERMITTED)
+                        .map(Permit::party))
+                .filter(party -> newest().parties().containsValue(party));
+    }
+
+    /** The party for which a key can sign. */
+    public Optional<String> partyOfSigner(ClientId key) {
+        return partyOf(key).filter(party -> isCurrent(key));
+    }
+
+    /** See {@link Requester#mayView}. */
+    public boolean mayView(ClientId reader, ClientId client) {
+        return reader.equals(client)
+                || reader.equals(ClientId.AUTHORITY)
+                || (newest().isAuthorityKey(keyOf(reader))
+                        && (partyCount() == 0 || partyOf(reader).equals(ownerOf(client))));
     }
 
     /** The party that pays for a key or an account. It also pays for its replicas, and for the timers and leases of revoked keys. */
@@ -120,8 +188,7 @@ public final class PartyKeys implements Accounts {
         }
         return newest().holder(newest().replicaIdOf(key))
                 .map(Configuration.Member::party)
-                .or(() -> ownerOf(key))
-                .or(() -> permits.get(key).map(Permit::party));
+                .or(() -> ownerOf(key));
     }
 
     @Override
@@ -163,8 +230,7 @@ public final class PartyKeys implements Accounts {
                 .sorted()
                 .map(party -> new PartyUsage(
                         party,
-                        keyCount(party),
-                        keysPerPartyMax,
+                        permits.count(party),
                         storage.heldBy(accountOf(party)),
                         orderedBytes.getOrDefault(party, 0L),
                         disputableBytes.getOrDefault(party, 0L),
@@ -173,15 +239,18 @@ public final class PartyKeys implements Accounts {
     }
 
     public ClientId accountOf(String party) {
-        return accounts.computeIfAbsent(
-                party, name -> ClientId.keyless(Digest.of(ByteString.copyFromUtf8("kingcobra party " + name))));
+        return accounts.computeIfAbsent(party, PartyKeys::deriveAccount);
+    }
+
+    static ClientId deriveAccount(String party) {
+        return ClientId.keyless(Digest.of(ByteString.copyFromUtf8("kingcobra party " + party)));
     }
 
     /** The account in whose turn a key is served. A party's own key has a turn of its own, so it can revoke a client that floods. */
     public ClientId turnOf(ClientId key) {
         return newest().parties().containsKey(key)
                 ? key
-                : partyOf(key).map(this::accountOf).orElse(key);
+                : partyOfSigner(key).map(this::accountOf).orElse(key);
     }
 
     @Override
@@ -189,126 +258,18 @@ public final class PartyKeys implements Accounts {
         return newest().parties().size();
     }
 
-    /** The party to which a key is bound for good, whether or not the group still serves either. */
-    public Optional<String> ownerOf(ClientId key) {
-        return Optional.ofNullable(ownKeys().get(key))
-                .or(() -> permits.get(key).filter(Permit::hasConsented).map(Permit::party));
-    }
-
-    public boolean isBoundClient(ClientId key) {
-        return permits.get(key).filter(Permit::hasConsented).isPresent();
+    /** The party of a client, whether or not the group still serves either. */
+    public Optional<String> ownerOf(ClientId client) {
+        return Optional.ofNullable(ownKeys().get(client))
+                .or(() -> permits.find(client).map(Permit::party).filter(party -> !party.isEmpty()));
     }
 
     /** Whether this was the name of a party, and is not now. */
     public boolean hasLeft(String party) {
-        return (ownKeys().containsValue(party) || keysByParty.contains(party))
-                && !newest().parties().containsValue(party);
-    }
-
-    boolean isClaimed(ClientId key) {
-        return permits.contains(key);
-    }
-
-    private long keyCount(String party) {
-        return keysByParty.getOrDefault(party, 0L);
-    }
-
-    /** On a party's permit. The consent is empty, or the key's signature. */
-    Reply permit(Ordered command, ClientId key, ByteString consent, SignatureCheck signatures) {
-        String party = partyOf(command.client()).orElseThrow();
-        if (!consent.isEmpty()) {
-            work.spend(SIGNATURE_STEPS);
-            if (!signatures.verify(
-                    key, AuthorityCommands.consentTo(configurations.chain().groupId(), command.client()), consent)) {
-                return refused(CoreReason.INVALID_CONSENT.with(party));
-            }
-        }
-        Optional<Permit> known = permits.get(key);
-        Optional<Permit> own = known.filter(permit -> permit.party().equals(party));
-        if (key.isKeyless()
-                || configurations.hasUsed(key)
-                || known.filter(permit -> permit.state() == Permit.State.BANNED).isPresent()) {
-            return refused(CoreReason.KEY_OF_THE_GROUP.with());
-        } else if (own.isEmpty() && known.isPresent() && (known.get().hasConsented() || consent.isEmpty())) {
-            return refused(
-                    known.get().hasConsented()
-                            ? CoreReason.KEY_OF_OTHER_PARTY.with(known.get().party())
-                            : CoreReason.KEY_NEEDS_CONSENT.with(known.get().party()));
-        } else if (own.filter(permit -> permit.state() != Permit.State.DROPPED).isEmpty()
-                && keyCount(party) >= keysPerPartyMax) {
-            return refused(CoreReason.TOO_MANY_CLIENT_KEYS.with(party, keysPerPartyMax));
-        }
-        store(new Permit(
-                key,
-                party,
-                Permit.State.PERMITTED,
-                !consent.isEmpty() || own.filter(Permit::hasConsented).isPresent(),
-                command.client(),
-                command.sequence()));
-        return Reply.DONE;
+        return ownKeys().containsValue(party) && !newest().parties().containsValue(party);
     }
 
     private static Reply refused(String reason) {
         return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, reason);
-    }
-
-    /** Revokes a party's own client, and returns false for any other key. */
-    boolean revoke(String party, ClientId key) {
-        Optional<Permit> own = permits.get(key)
-                .filter(permit -> permit.party().equals(party) && permit.state() != Permit.State.BANNED);
-        own.filter(permit -> permit.state() == Permit.State.PERMITTED)
-                .ifPresent(permit -> end(permit, Permit.State.REVOKED));
-        return own.isPresent();
-    }
-
-    void ban(ClientId key) {
-        permits.get(key).ifPresent(permit -> end(permit, Permit.State.BANNED));
-    }
-
-    private void end(Permit permit, Permit.State state) {
-        store(new Permit(permit.key(), permit.party(), state, permit.hasConsented(), permit.issuer(), permit.batch()));
-    }
-
-    /**
-     * Takes back some permits that a party's former keys have given from a batch on, and returns their number. They stay in the record,
-     * so each renewal, which the other parties approve, lets it grow by one quota at most.
-     */
-    long dropSince(String party, long batch) {
-        work.count((long) SCAN_STEPS * permits.size());
-        List<Permit> dropped = permits.view().values().stream()
-                .filter(permit -> permit.party().equals(party)
-                        && permit.batch() >= batch
-                        && !newest().isAuthorityKey(permit.issuer()))
-                .filter(permit -> permit.state() == Permit.State.PERMITTED || permit.state() == Permit.State.REVOKED)
-                .limit(DROPPED_MAX)
-                .toList();
-        dropped.forEach(permit -> end(permit, Permit.State.DROPPED));
-        return dropped.size();
-    }
-
-    /** The party's next permits after a key, or its first ones. */
-    public Permit.Listing listAfter(String party, Optional<ClientId> last) {
-        List<Permit> page = new ArrayList<>();
-        Iterator<Permit> rest = last.map(key -> permits.view().tailMap(key, false))
-                .orElse(permits.view())
-                .values()
-                .iterator();
-        while (rest.hasNext() && page.size() < LISTED_MAX) {
-            work.count(SCAN_STEPS);
-            Optional.of(rest.next())
-                    .filter(permit -> permit.party().equals(party))
-                    .ifPresent(page::add);
-        }
-        return new Permit.Listing(page);
-    }
-
-    private void store(Permit permit) {
-        permits.get(permit.key()).ifPresent(old -> count(old, -1));
-        permits.put(permit.key(), permit);
-        count(permit, 1);
-    }
-
-    private void count(Permit permit, int keys) {
-        keysByParty.put(permit.party(), keyCount(permit.party()) + (permit.state() == Permit.State.DROPPED ? 0 : keys));
     }
 }

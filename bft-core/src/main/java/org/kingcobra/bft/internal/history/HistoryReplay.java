@@ -54,7 +54,7 @@ public final class HistoryReplay {
     private static final String USE_THE_RELEASE =
             ": use a release that runs every version as the group did, or begin at a later backup";
 
-    /** One executed operation, with the party that its caller had then. */
+    /** One executed operation. Its id has the signing key, and its caller is that key's client, with the party that it had then. */
     public record Call(
             OperationId operation, Requester caller, long agreedTimeMicros, RequestedOperation request, Reply reply) {}
 
@@ -270,8 +270,9 @@ public final class HistoryReplay {
                 new DecidedBatch(
                         sequence, step.batch().envelopes(), step.batch().digests()),
                 (id, request, reply) -> {
-                    calls.add(
-                            new Call(id, executor.requester(id.client()), executor.agreedTimeMicros(), request, reply));
+                    Requester live = executor.requester(id.client());
+                    Requester caller = Requester.of(live.client(), live.party());
+                    calls.add(new Call(id, caller, executor.agreedTimeMicros(), request, reply));
                     listener.operationExecuted(executor);
                 });
         if (!execution.chainHead().equals(step.after().head())) {

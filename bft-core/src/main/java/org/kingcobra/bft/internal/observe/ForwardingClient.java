@@ -26,6 +26,11 @@ public abstract class ForwardingClient implements Client {
     }
 
     @Override
+    public ClientId key() {
+        return delegate.key();
+    }
+
+    @Override
     public Digest groupId() {
         return delegate.groupId();
     }

@@ -12,6 +12,7 @@ import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.runtime.Relay;
+import org.kingcobra.bft.model.Identity;
 
 /** Forwards everything to another client, and reports the start and the end of each call to its subclass. It is thread-safe. */
 public abstract class InterceptingClient extends ForwardingClient implements Relay.Source {
@@ -113,6 +114,22 @@ public abstract class InterceptingClient extends ForwardingClient implements Rel
     @Override
     public Optional<ByteString> renewReceipt(ByteString file) throws InterruptedException {
         return delegate.renewReceipt(file);
+    }
+
+    @Override
+    public Client as(Identity user) {
+        InterceptingClient portal = this;
+        return new InterceptingClient(delegate.as(user)) {
+            @Override
+            protected @Nullable CallEnd begin(RequestKind kind, int service, ByteString payload) {
+                return portal.begin(kind, service, payload);
+            }
+
+            @Override
+            protected @Nullable CallEnd beginRetry() {
+                return portal.beginRetry();
+            }
+        };
     }
 
     @Override

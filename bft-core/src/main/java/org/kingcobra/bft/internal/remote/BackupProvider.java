@@ -94,13 +94,14 @@ public final class BackupProvider implements Backups.Provider {
         requireNew(folder, List.of(from));
         LostGroup lost = new LostGroup(List.of(from), Optional.empty(), mounts);
         Optional<Authority> authority = lost.chain().newest().authority();
-        if (authority.isPresent() && !authority.equals(options.authority().map(Authority::of))) {
+        if (authority.isPresent() && !authority.equals(options.governingKeys())) {
             throw new IOException(
                     "the group in " + from + " has an authority, which is " + authority.get()
-                            + ". If that is one key, pass it to GroupOptions.withAuthority. Otherwise recover it as a group on several machines");
+                            + ". Pass one key to GroupOptions.withAuthority, or parties to withParties. Otherwise recover it as a group on several machines");
         }
         List<Identity> keys = keys(n);
-        Genesis genesis = new Genesis(Identities.nonce(), Lists.transform(keys, Identity::id), options.authority());
+        Genesis genesis = GroupFolder.newGenesis(
+                Identities.nonce(), Lists.transform(keys, Identity::id), n, options.governingKeys());
         GroupConfig.Rules rules = lost.rulesForThisHeap(options, n);
         seed(lost, lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
         GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);

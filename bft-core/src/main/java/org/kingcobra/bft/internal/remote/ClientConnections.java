@@ -1,10 +1,12 @@
 package org.kingcobra.bft.internal.remote;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.MapMaker;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.GroupAccess;
@@ -51,6 +54,9 @@ final class ClientConnections {
     private static final int SUBSCRIPTIONS_PER_ACCOUNT_MAX = 1 << 11;
 
     private static final int TOPICS_GUARANTEED = 8;
+
+    /** A replaced key stays connected for this many checks, about one a second. It may still lack the answer to its replacement. */
+    private static final int CHECKS_AFTER_REPLACEMENT = 10;
 
     /** The refusal of a key that the client policy does not serve. */
     static final String NOT_PERMITTED = CoreStatus.CLIENT_NOT_PERMITTED + ": the group does not serve this key";
@@ -92,6 +98,10 @@ final class ClientConnections {
         final Set<ReplicaFault> sentProofs = new HashSet<>();
         long configuration;
         volatile boolean isPermitted;
+
+        /** Only the replica's thread uses it. */
+        int failedChecks;
+
         private final ConnectedKey key;
         private final ClientId account;
 
@@ -161,6 +171,10 @@ final class ClientConnections {
     private final Map<ClientId, ConnectedKey> keys = new HashMap<>();
     private final Multiset<ClientId> subscriptions = HashMultiset.create();
 
+    /** The connections whose key had replaced another when they were admitted. Only these have surely learned their client's id. */
+    private final Set<Connection> ofSuccessorKeys =
+            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
     ClientConnections(RunningReplica replica, Supplier<ConfigurationChain> chain) {
         this.replica = replica;
         this.chain = chain;
@@ -171,6 +185,9 @@ final class ClientConnections {
         ClientId key = connection.key();
         if (!replica.afterInputs(node -> {
             connection.chargeTo(node.executor().turnOf(key));
+            if (isSuccessor(key, node.executor())) {
+                ofSuccessorKeys.add(connection);
+            }
             String refusal = node.executor().isSuspended(key) ? SUSPENDED : NOT_PERMITTED;
             verdict.accept(node.executor().permits(key) ? Optional.empty() : Optional.of(refusal));
         })) {
@@ -356,11 +373,20 @@ final class ClientConnections {
         var unused = replica.afterInputs(
                 Inbox.OWN,
                 node -> some.forEach(connected -> {
-                    connected.isPermitted = node.executor().permits(connected.connection.key());
-                    if (!connected.isPermitted) {
+                    BatchExecutor state = node.executor();
+                    ClientId key = connected.connection.key();
+                    connected.isPermitted = state.permits(key);
+                    if (!connected.isPermitted
+                            && (!state.isReplaced(key) || ++connected.failedChecks > CHECKS_AFTER_REPLACEMENT)) {
                         connected.connection.closeSoon(NOT_PERMITTED);
+                    } else if (isSuccessor(key, state) && ofSuccessorKeys.add(connected.connection)) {
+                        connected.connection.closeSoon("its key has replaced another, so it must learn its id again");
                     }
                 }));
+    }
+
+    private static boolean isSuccessor(ClientId key, BatchExecutor state) {
+        return state.hasReplacedKeys() && !state.requester(key).client().equals(key);
     }
 
     private void unsubscribe(ConnectedClient connected, String topic) {

@@ -33,6 +33,7 @@ import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.Split;
+import org.kingcobra.bft.internal.client.ClientIdPoll;
 import org.kingcobra.bft.internal.client.FirstOperationPoll;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.TlsContexts;
@@ -51,6 +52,7 @@ import org.kingcobra.bft.internal.wire.LinkReport;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
@@ -89,6 +91,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     /** The result of the last poll; 0 until the client is connected. */
     private volatile long firstFree;
 
+    private final ClientIdPoll id;
+    private volatile boolean wasIdAsked;
     private volatile boolean isClosed;
 
     /** As of the last heartbeat, so that a call need not examine the links. */
@@ -119,6 +123,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         this.threads = threads;
         this.historyId = config.historyId();
         this.identity = identity;
+        this.id = new ClientIdPoll(identity.id());
         this.lane = lane;
         this.timeout = timeout;
         this.transport = new Transport(
@@ -179,6 +184,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         reachedTime(replicaId, report.getAgreedTimeMicros());
         synchronized (progress) {
             reports.put(replicaId, report);
+            id.add(configurations().newest(), replicaId, report.getClient());
             if (isPolling
                     && report.getNumber() >= pollFrom
                     && report.hasMark()
@@ -206,6 +212,18 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     @Override
     public Optional<Digest> historyId() {
         return historyId;
+    }
+
+    /** An open group lets a key connect before it replaces another. So the first call asks again, and later a new link reports it. */
+    @Override
+    public ClientId clientOf(ClientId key) {
+        if (firstFree == 0) {
+            awaitConnected();
+        } else if (!wasIdAsked && !isClosed && id.result().equals(key)) {
+            awaitSubscribed();
+        }
+        wasIdAsked = true;
+        return id.result();
     }
 
     @Override

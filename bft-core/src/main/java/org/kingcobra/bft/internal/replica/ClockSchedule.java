@@ -31,16 +31,19 @@ public final class ClockSchedule {
      * @param agreedMicros 0 until the group has agreed on a time
      * @param nextDueMicros the earliest timer or deadline of its services; {@link Long#MAX_VALUE} if there is none
      * @param faultyMax the f of its group
+     * @param hasReplacedKeys whether any client has a key that is not its id
      */
-    public record StateTime(long sequence, long agreedMicros, long nextDueMicros, int faultyMax) {
-        public static final StateTime NONE = new StateTime(0, 0, Long.MAX_VALUE, 0);
+    public record StateTime(
+            long sequence, long agreedMicros, long nextDueMicros, int faultyMax, boolean hasReplacedKeys) {
+        public static final StateTime NONE = new StateTime(0, 0, Long.MAX_VALUE, 0, /* hasReplacedKeys= */ false);
 
         public static StateTime of(BatchExecutor executor) {
             return new StateTime(
                     executor.sequence(),
                     executor.agreedTimeMicros(),
                     executor.nextDueMicros(),
-                    executor.configuration().size().f());
+                    executor.configuration().size().f(),
+                    executor.hasReplacedKeys());
         }
     }
 

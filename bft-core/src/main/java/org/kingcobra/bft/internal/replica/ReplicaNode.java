@@ -165,6 +165,7 @@ public final class ReplicaNode {
         order.serveFrom(log.isPresent() ? log.get().decisions() : heapDecisions);
         transfer = new StateTransfer(
                 config.replica().membership(), config.replica().replicaId(), config.transfer());
+        executor.tolerateLostPermitsWhile(() -> !transfer.hasAllPages());
         reconfigurations = new ReconfigurationHandler(config, io, order, transfer);
         versionAnnouncer = new VersionAnnouncer(config, io, order);
         addresses = new AddressCheck(

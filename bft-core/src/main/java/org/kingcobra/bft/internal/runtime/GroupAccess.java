@@ -35,6 +35,11 @@ public interface GroupAccess {
         return Optional.of(genesis().groupId());
     }
 
+    /** As {@link org.kingcobra.bft.Client#id}, for the client that has this key. */
+    default ClientId clientOf(ClientId key) {
+        return key;
+    }
+
     /** Hands an envelope to every replica; does not wait. */
     void submitToAll(ByteString envelope);
 

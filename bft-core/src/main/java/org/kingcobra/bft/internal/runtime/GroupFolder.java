@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -39,6 +42,8 @@ import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.replica.Boot;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -54,12 +59,34 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     private static final String GENESIS = "genesis";
     private static final String RULES = "rules";
     private static final String AUTHORITY_PREFIX = "authority ";
+    private static final String PARTIES_PREFIX = "parties ";
 
     /** File permissions protect the keys, because the group must start without a prompt for a password. */
     private static final char[] PASSWORD = "kingcobra".toCharArray();
 
     public GroupFolder {
         identities = List.copyOf(identities);
+    }
+
+    /** The genesis of an embedded group, whose first n keys vote. Its parties run the replicas in turn. */
+    public static Genesis newGenesis(ByteString nonce, List<ClientId> keys, int n, Optional<Authority> authority) {
+        Genesis genesis = new Genesis(
+                        nonce,
+                        keys.subList(0, n),
+                        authority.map(Authority::keys).orElse(List.of()),
+                        authority.map(Authority::threshold).orElse(0))
+                .withStandbys(keys.subList(n, keys.size()));
+        if (authority.isEmpty() || authority.get().parties().isEmpty()) {
+            return genesis;
+        }
+        checkArgument(
+                n <= authority.get().parties().size(),
+                "each party runs at most one voting replica: name %s parties, or start fewer replicas",
+                n);
+        List<String> operators = ImmutableList.copyOf(
+                Iterables.limit(Iterables.cycle(authority.get().keysByParty().keySet()), keys.size()));
+        return genesis.withCharter(
+                new Charter(authority.get().parties(), operators, new TreeMap<>(), Optional.empty()));
     }
 
     public static Path replica(Path group, int replicaId) {
@@ -90,14 +117,8 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
                         "cannot start " + ifNew.size().n() + " replicas in " + folder + ", which contains " + genesis
                                 + ": use the original number of replicas, or choose another folder");
             }
-            if (!ifNew.authorityKeys().isEmpty() && !ifNew.authorityKeys().equals(genesis.authorityKeys())) {
-                throw new GroupStartException(
-                        "the group in " + folder + " was created "
-                                + (genesis.authorityKeys().isEmpty()
-                                        ? "without an authority. To give it one, move its state to a new folder with Backups.recover"
-                                        : "with the authority "
-                                                + genesis.authorityKeys().get(0)
-                                                + ". Pass that key to withAuthority, or none. GroupAuthority.transferTo rotates it"));
+            if (!ifNew.authorityKeys().isEmpty() && !authorityLine(ifNew).equals(authorityLine(genesis))) {
+                throw new GroupStartException("the group in " + folder + " was created " + describeAuthority(genesis));
             }
             return new GroupFolder(folder, genesis, keys(folder, genesis));
         } catch (IOException | KeyFileException e) {
@@ -305,14 +326,48 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     }
 
     /**
-     * One line each for the nonce, every replica's key, the authority's key if there is one, and the group id. The id shows whether the file is complete.
+     * One line each for the nonce, every replica's key, the authority if there is one, and the group id. The id shows whether the file is complete.
      */
     private static ByteString encode(Genesis genesis) {
         StringBuilder lines = new StringBuilder(hex(genesis.nonce()));
         genesis.replicas().forEach(replica -> lines.append(hex(replica.key())));
-        genesis.authorityKeys().forEach(key -> lines.append(AUTHORITY_PREFIX).append(hex(key.key())));
+        lines.append(authorityLine(genesis));
         return ByteString.copyFromUtf8(
                 lines.append(hex(genesis.groupId().bytes())).toString());
+    }
+
+    /** It is empty, {@code authority KEY}, or {@code parties THRESHOLD NAME=KEY ...}. */
+    private static String authorityLine(Genesis genesis) {
+        if (genesis.charter().parties().isEmpty()) {
+            return genesis.authorityKeys().isEmpty()
+                    ? ""
+                    : AUTHORITY_PREFIX + hex(genesis.authorityKeys().get(0).key());
+        }
+        StringBuilder line = new StringBuilder(PARTIES_PREFIX).append(genesis.authorityThreshold());
+        genesis.charter().parties().forEach((key, name) -> line.append(" " + name + "=" + key.toHex()));
+        return line + "\n";
+    }
+
+    private static Authority parseAuthority(String line) {
+        List<String> words = Splitter.on(' ').limit(3).splitToList(line);
+        if (line.startsWith(AUTHORITY_PREFIX)) {
+            return Authority.of(new ClientId(ByteString.fromHex(words.get(1))));
+        }
+        Map<String, String> keys = Splitter.on(' ').withKeyValueSeparator('=').split(words.get(2));
+        return Authority.ofParties(
+                Maps.transformValues(keys, key -> new ClientId(ByteString.fromHex(key))),
+                Integer.parseInt(words.get(1)));
+    }
+
+    private static String describeAuthority(Genesis genesis) {
+        if (genesis.authorityKeys().isEmpty()) {
+            return "without an authority. To give it one, move its state to a new folder with Backups.recover";
+        }
+        return genesis.charter().parties().isEmpty()
+                ? "with the authority " + genesis.authorityKeys().get(0)
+                        + ". Pass that key to withAuthority, or none. GroupAuthority.transferTo rotates it"
+                : "with the parties " + genesis.charter().parties() + " and the threshold "
+                        + genesis.authorityThreshold() + ". Specify those, or choose another folder";
     }
 
     private static String hex(ByteString bytes) {
@@ -326,19 +381,20 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     private static Genesis decode(Path folder, ByteString content) {
         List<String> lines = content.toStringUtf8().lines().toList();
         try {
-            Optional<ClientId> authority = lines.stream()
-                    .filter(line -> line.startsWith(AUTHORITY_PREFIX))
-                    .map(line -> new ClientId(ByteString.fromHex(line.substring(AUTHORITY_PREFIX.length()))))
+            Optional<Authority> authority = lines.stream()
+                    .filter(line -> line.contains(" "))
+                    .map(GroupFolder::parseAuthority)
                     .findFirst();
             List<ByteString> values = lines.stream()
-                    .filter(line -> !line.startsWith(AUTHORITY_PREFIX))
+                    .filter(line -> !line.contains(" "))
                     .map(line -> ByteString.copyFrom(HexFormat.of().parseHex(line)))
                     .toList();
-            Genesis genesis = new Genesis(
+            Genesis genesis = newGenesis(
                     values.get(0),
                     values.subList(1, values.size() - 1).stream()
                             .map(ClientId::new)
                             .toList(),
+                    values.size() - 2,
                     authority);
             if (genesis.groupId().bytes().equals(values.get(values.size() - 1))) {
                 return genesis;

@@ -29,6 +29,11 @@ public final class StorageUsage {
         return account.key().asReadOnlyByteBuffer().getLong();
     }
 
+    public void takeOver(StorageUsage old) {
+        bytesByAccount.takeOver(old.bytesByAccount);
+        totalBytes.set(old.totalBytes());
+    }
+
     public long totalBytes() {
         return totalBytes.get();
     }

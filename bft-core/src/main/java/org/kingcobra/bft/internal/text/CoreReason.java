@@ -89,8 +89,7 @@ public enum CoreReason implements Reason {
     INVALID_CORE_COMMAND("expected a CoreCommandProto"),
     INVALID_RECALL("expected the numbers of one envelope, below those of the recall's envelope"),
     PARTY_KEYS_ONLY("only a party's own key may ask this"),
-    KEY_OF_A_CLIENT("the replica's key is that of a party's client: generate a new one"),
-    NO_PARTIES("this group has no parties: revoke each client instead"),
+    KEY_OF_A_CLIENT("the replica's key is that of a client: generate a new one"),
     EMPTY_AUTHORITY_COMMAND("expected a command of the authority"),
     INVALID_LIFT("expected a public key, and a reason of 1 to {0} bytes"),
     NOT_CONVICTED("the key is not convicted"),
@@ -116,13 +115,25 @@ public enum CoreReason implements Reason {
     STANDBY_BEHIND("the standby has not caught up"),
 
     // Permits
-    INVALID_CONSENT("the key has not signed this consent for the current key of {0}"),
+    INVALID_CONSENT("the key has not signed a consent for this group, party and key recovery: ask its holder for one"),
+    INVALID_KEY_PROOF("the new key has not signed a proof for this group and the client's id, which is its first key"),
+    KEY_OF_OTHER_PARTY("the key belongs to another party: generate a new one"),
+    INVALID_USER_REQUEST("expected a request that the user has signed for this group and portal: check its signer"),
+    KEY_REPLACED("this key has been replaced: use the client's current key"),
+    KEY_NOT_NEW("the group has seen the new key before: generate another one"),
+    GOVERNING_KEY("the key belongs to the group: replace it with 'kingcobra govern renew', 'authority' or 'replace'"),
+    CLIENT_REVOKED("this client was revoked: only its party's own key can permit it again"),
+    CLIENT_BANNED("the parties have banned this client: only a proposal can permit it again"),
+    RECOVERY_IS_FIXED("this client has chosen the key recovery {0}, which cannot change: sign the consent with that"),
+    RECOVERY_NOT_AGREED("the client has not agreed that its party may replace its key: only its current key can"),
+    TOO_MANY_REPLACEMENTS(
+            "this client has replaced its key {0} times, which is the limit: ask its party, or use a new client"),
+    NOT_A_REGISTRAR(
+            "only the client's party or a registrar of that party may do this, and no registrar manages another"),
+    NOT_A_RECOVERY_REGISTRAR("only the client, its party or a recovery registrar of that party may replace its key"),
+    CLIENTS_ONLY("a service cannot send this command: let the client send it"),
     KEY_OF_THE_GROUP("the key belongs to the group: generate a new one"),
-    KEY_OF_OTHER_PARTY("the key belongs to {0}: generate a new one"),
-    KEY_NEEDS_CONSENT("the key belongs to {0} without its consent: send the permit with its consent"),
-    TOO_MANY_CLIENT_KEYS("{0} has used its quota of {1} client keys, revoked ones included"),
     INVALID_KEY_SIZE("expected a public key of 32 bytes, got {0}"),
-    CLIENT_LIST_FULL("the client list is full: revoke a client first"),
     CLIENT_NOT_LISTED("client {0} is not on the list"),
 
     // Membership changes
@@ -137,7 +148,7 @@ public enum CoreReason implements Reason {
     REPLICA_OF_OTHER_PARTY("replica {0} is run by {1}: specify that party, or choose another replica"),
     PARTIES_NOT_NAMED("the command does not list the current parties, so its approvers cannot see what it changes:"
             + " propose it again"),
-    PARTY_KEY_TAKEN("the new key of {0} belongs to another party or to the group: generate a new one"),
+    AUTHORITY_KEY_TAKEN("key {0} belongs to a client, another party or the group: generate a new one"),
     LOST_KEY_NOT_REPLACED(
             "the command declares a party's key lost or stolen, but does not replace it: make a card with a new key"),
     TOO_MANY_REPLICA_CHANGES(

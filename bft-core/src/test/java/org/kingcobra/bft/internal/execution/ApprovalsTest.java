@@ -32,7 +32,6 @@ import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -57,7 +56,7 @@ class ApprovalsTest {
     void aCommandTakesEffectWhenTwoDifferentKeysHaveSentIt() throws MalformedStateException {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
-        expect(APPROVAL_RECORDED, group.order(BEN, AuthorityCommands.permit(OUTSIDER)));
+        expect(APPROVAL_RECORDED, group.order(BEN, OPEN));
         assertTrue(group.executor.permits(OUTSIDER));
         group.transferState();
         expect(DONE, group.order(CAT, CLOSE));
@@ -71,8 +70,10 @@ class ApprovalsTest {
         expect(NOT_THE_AUTHORITY, group.order(AUTHORITY, CLOSE));
         expect(DONE, group.order(BEN, CLOSE));
         assertTrue(group.executor.permits(AUTHORITY.id()));
-        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.revoke(AUTHORITY.id())));
-        expect(DONE, group.order(BEN, AuthorityCommands.revoke(AUTHORITY.id())));
+        expect(
+                APPROVAL_RECORDED,
+                group.order(ANN, GovernedExecutor.revoke(AUTHORITY).withId("x")));
+        expect(DONE, group.order(BEN, GovernedExecutor.revoke(AUTHORITY).withId("x")));
         assertFalse(group.executor.permits(AUTHORITY.id()));
     }
 
@@ -110,13 +111,13 @@ class ApprovalsTest {
 
     @Test
     void aSpareApprovalLetsNoSingleKeyUndoALaterCommand() {
-        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(OUTSIDER)));
-        expect(DONE, group.order(BEN, AuthorityCommands.permit(OUTSIDER)));
-        expect(APPROVAL_RECORDED, group.order(CAT, AuthorityCommands.permit(OUTSIDER)));
-        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.revoke(OUTSIDER)));
-        expect(DONE, group.order(BEN, AuthorityCommands.revoke(OUTSIDER)));
+        expect(APPROVAL_RECORDED, group.order(ANN, OPEN));
+        expect(DONE, group.order(BEN, OPEN));
+        expect(APPROVAL_RECORDED, group.order(CAT, OPEN));
+        expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
+        expect(DONE, group.order(BEN, CLOSE));
 
-        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(OUTSIDER)));
+        expect(APPROVAL_RECORDED, group.order(ANN, OPEN));
     }
 
     @Test
@@ -157,10 +158,10 @@ class ApprovalsTest {
     @Test
     void oneKeyFillsOnlyItsOwnShareOfApprovals() {
         for (int i = 0; i <= Approvals.OPEN_PER_KEY_MAX; i++) {
-            ClientId client = new ClientId(Digest.of(new byte[i]).bytes());
+
             expect(
                     i < Approvals.OPEN_PER_KEY_MAX ? APPROVAL_RECORDED : CoreStatus.PROPOSAL_REFUSED,
-                    group.order(ANN, AuthorityCommands.permit(client)));
+                    group.order(ANN, OPEN.withId("decision-" + i)));
         }
         expect(APPROVAL_RECORDED, group.order(BEN, CLOSE));
         expect(DONE, group.order(ANN, CLOSE));

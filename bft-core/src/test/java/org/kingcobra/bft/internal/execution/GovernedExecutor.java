@@ -6,10 +6,13 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
@@ -149,5 +152,14 @@ final class GovernedExecutor {
 
     static void expect(CoreStatus status, Reply reply) {
         assertEquals(status.code(), reply.status(), reply::toString);
+    }
+
+    static AuthorityCommands.Command permit(Identity key) {
+        return AuthorityCommands.request(NamedRequest.payloadOf(
+                ClientRequests.PermitClient.signedBy(key, GENESIS.groupId(), "", Permit.KeyRecovery.NONE)));
+    }
+
+    static AuthorityCommands.Command revoke(Identity key) {
+        return AuthorityCommands.request(NamedRequest.payloadOf(new ClientRequests.RevokeClient(key.id())));
     }
 }

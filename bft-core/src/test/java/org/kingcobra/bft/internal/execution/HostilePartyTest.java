@@ -320,6 +320,7 @@ class HostilePartyTest {
     @Test
     void aSuspendedPartyKeepsOnlyItsVoteUntilTheSuspensionIsLifted() {
         Identity eve = newClient("delta");
+        Identity flooder = newClient("delta");
         group.client(eve).call(new Store("kept"));
         long stored = usageOf("delta").storedBytes();
         assertRefused("one of the parties", () -> as("acme").suspend("detla"));
@@ -337,6 +338,7 @@ class HostilePartyTest {
         }
         assertRefused("party is suspended", () -> newClient("delta"));
         assertFalse(applicant(newClient("acme")).isThrottled());
+        as("delta").revoke(flooder.id());
 
         List.of("delta", "acme")
                 .forEach(party -> assertThrows(
@@ -412,23 +414,6 @@ class HostilePartyTest {
     }
 
     @Test
-    void aClaimWithoutConsentYieldsToTheKeysOwner() {
-        Identity clerk = ServiceHarness.identity("clerk");
-        ByteString consent = clerk.sign(AuthorityCommands.consentTo(
-                executor.configurations().groupId(), group.client("acme").id()));
-        assertRefused("has not signed", () -> as("delta").permit(clerk.id(), consent));
-        as("delta").permit(clerk.id());
-        as("acme").permit(clerk.id(), consent);
-        assertEquals("acme", group.client(clerk).call(new Whose()));
-        assertEquals(List.of(1L, 0L, 0L, 0L), Lists.transform(as("bolt").usage(), PartyUsage::keys));
-        as("acme").revoke(clerk.id());
-        assertRefused("belongs to acme", () -> as("delta").permit(clerk));
-        assertRefused(
-                "belongs to the group",
-                () -> as("delta").permit(executor.turnOf(newClient("acme").id())));
-    }
-
-    @Test
     void aPartyDropsAThiefsPermitsAndGetsTheirQuotaBack() {
         Identity clerk = newClient("delta");
         Identity lost = newClient("delta");
@@ -437,24 +422,17 @@ class HostilePartyTest {
         as("delta").permit(lost);
         Identity backDoor = newClient("delta");
         Identity ofAcme = newClient("acme");
-        group.executeTogether(
-                ServiceHarness.identity("delta"),
-                AuthorityCommands.TAG,
-                IntStream.range(0, 2_100)
-                        .mapToObj(i -> AuthorityCommands.permit(new ClientId(
-                                        Digest.hasher().add(i).digest().bytes()))
-                                .in(0))
-                        .toList());
+        IntStream.range(0, 200).forEach(unused -> newClient("delta"));
         rotateKeyOfDelta();
 
-        assertEquals(2_103, as("renewed").permits().size());
-        assertEquals(2_102, as("renewed").dropPermitsSince(theft));
+        assertEquals(203, as("renewed").permits().count());
+        assertEquals(202, as("renewed").dropPermitsSince(theft));
 
         List.of(lost, backDoor)
                 .forEach(key -> expect(CoreStatus.CLIENT_NOT_PERMITTED, group.execute(key, new Whose())));
         List.of(clerk, ofAcme).forEach(key -> expect(CoreStatus.DONE, group.execute(key, new Whose())));
-        assertEquals(List.of(1L, 0L, 0L, 1L), Lists.transform(as("bolt").usage(), PartyUsage::keys));
-        assertRefused("belongs to delta", () -> as("acme").permit(lost));
+        assertEquals(List.of(1L, 0L, 0L, 1L), Lists.transform(as("bolt").usage(), PartyUsage::clients));
+        assertRefused("belongs to another party", () -> as("acme").permit(lost));
         assertEquals(0, as("acme").dropPermitsSince(0), "only a renewal returns quota");
         assertRefused("NOT_THE_AUTHORITY", new GroupAuthority(group.client(clerk))::permits);
     }
@@ -480,15 +458,14 @@ class HostilePartyTest {
                             .orThrow());
         }
         assertRefused(
-                "a party's client",
+                "that of a client",
                 () -> as("delta").addStandby(1, newClient("acme").id(), "delta:2"));
         Identity clerk = newClient("acme");
-        assertRefused(
-                "belongs to another party", () -> as("delta").transferTo(with("delta", clerk.id()), proof(clerk)));
+        assertRefused("belongs to a client", () -> as("delta").transferTo(with("delta", clerk.id()), proof(clerk)));
     }
 
     @Test
-    void noClaimOfItsKeysKeepsANewPartyOut() {
+    void aPartyComesAndGoesWithAllItsKeys() {
         PartyCard card = PartyCard.sign(
                         "echo",
                         ServiceHarness.identity("echo"),
@@ -500,8 +477,7 @@ class HostilePartyTest {
                         Address.parse("echo:2"),
                         ServiceHarness.identity("echo"),
                         ServiceHarness.identity("its replica"));
-        as("delta").permit(card.key());
-        as("delta").permit(card.replicaKey());
+
         decide(authority -> authority.admit("echo", card, OptionalInt.of(3)));
         assertEquals("echo", group.client("echo").call(new Whose()));
         assertEquals(card.replicaKey(), executor.turnOf(card.replicaKey()));
@@ -538,7 +514,10 @@ class HostilePartyTest {
 
         for (int left : List.of(2, 0, 0)) {
             group.advance(Duration.ofSeconds(1));
-            assertEquals(ofAcme + left * ofAcme / 5, executor.storage().usedBytes());
+            long permits = 5 * 256;
+            assertEquals(
+                    ofAcme + permits + left * (ofAcme - permits) / 5,
+                    executor.storage().usedBytes());
         }
         assertEquals(ofAcme, as("acme").usage().get(0).storedBytes());
     }

@@ -41,14 +41,14 @@ class PermittedClientsTest {
     void theAuthorityKeepsTheListAndARefusalIsFinal() throws MalformedStateException {
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
 
-        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), AuthorityCommands.permit(ALICE.id())));
+        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), GovernedExecutor.permit(ALICE)));
         ByteString early = depositForAlice(ALICE);
         expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(early));
-        group.order(AUTHORITY, AuthorityCommands.permit(ALICE.id())).orThrow();
+        group.order(AUTHORITY, GovernedExecutor.permit(ALICE)).orThrow();
         group.transferState();
         expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(early));
         expect(CoreStatus.DONE, group.order(depositForAlice(ALICE)));
-        group.order(AUTHORITY, AuthorityCommands.revoke(ALICE.id())).orThrow();
+        group.order(AUTHORITY, GovernedExecutor.revoke(ALICE)).orThrow();
         expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(depositForAlice(ALICE)));
     }
 

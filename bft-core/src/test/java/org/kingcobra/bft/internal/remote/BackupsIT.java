@@ -97,7 +97,7 @@ class BackupsIT {
     void aRecoveredGroupKeepsTheStateThePolicyAndAnAuthorityOfSeveralKeys() throws Exception {
         group.start(0, 1, 2, 3);
         GroupAuthority authority = new GroupAuthority(group.client(ChronicleGroup.AUTHORITY));
-        authority.permit(ALICE.id());
+        authority.permit(ALICE);
         authority.serve(ClientPolicy.LISTED);
         Identity third = Identities.generate();
         Authority twoOfThree = new Authority(List.of(ChronicleGroup.AUTHORITY.id(), BOB.id(), third.id()), 2);

@@ -130,15 +130,16 @@ class NetworkRecoveryIT {
                 assertEquals(
                         "1", pinned.read(Chronicle.TAG, ByteString.EMPTY).text(), "only its chain has the address");
             }
-            try (Client late = Clients.connect(
-                    group.config.withAddresses(Map.of(5, elsewhere)), Identities.generate(), LoopbackGroup.PATIENT)) {
+            Identity lateKey = Identities.generate();
+            try (Client late =
+                    Clients.connect(group.config.withAddresses(Map.of(5, elsewhere)), lateKey, LoopbackGroup.PATIENT)) {
                 assertEquals(1, append(late, "after"));
                 List<String> events = new CopyOnWriteArrayList<>();
                 authority.serve(ClientPolicy.LISTED);
                 var unused = late.subscribe(
                         Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
                 assertEquals(2, append(client, "secret"));
-                authority.permit(late.id());
+                authority.permit(lateKey);
                 await(() -> append(client, "public") > 0 && !events.isEmpty());
                 assertEquals("public", events.get(0));
             }

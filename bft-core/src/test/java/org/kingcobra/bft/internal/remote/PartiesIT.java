@@ -114,7 +114,7 @@ class PartiesIT {
     }
 
     private Client clerkOf(String name) {
-        party(name).permit(key("clerk of " + name).id());
+        party(name).permit(key("clerk of " + name));
         return group.client(key("clerk of " + name));
     }
 

@@ -52,17 +52,15 @@ class PartyRulesTest {
     @Test
     void aPartyAloneAdmitsAndRevokesItsOwnClientsOnly() {
         assertEnds(CoreStatus.CLIENT_NOT_PERMITTED, () -> clerk.call(new Note("17")));
-        party("a").permit(clerk.id());
+        party("a").permit(ServiceHarness.identity("clerk"));
         assertWaits(() -> party("b").revoke(clerk.id()));
-        assertEnds(
-                CoreStatus.NOT_THE_AUTHORITY,
-                () -> party("clerk").permit(group.client("friend").id()));
+        assertEnds(CoreStatus.NOT_THE_AUTHORITY, () -> party("clerk").permit(ServiceHarness.identity("friend")));
         clerk.call(new Note("17"));
         assertEquals("17", group.restoredCopy().client("clerk").call(new Show("a")));
 
         party("a").revoke(clerk.id());
-        for (ClientId taken : List.of(clerk.id(), group.client("a").id(), ClientId.AUTHORITY)) {
-            assertEnds(CoreStatus.RECONFIGURATION_REFUSED, () -> party("b").permit(taken));
+        for (String taken : List.of("clerk", "a", "replica 0")) {
+            assertEnds(CoreStatus.PERMIT_REFUSED, () -> party("b").permit(ServiceHarness.identity(taken)));
         }
         assertEnds(CoreStatus.CLIENT_NOT_PERMITTED, () -> clerk.call(new Show("a")));
     }
@@ -108,7 +106,7 @@ class PartyRulesTest {
 
     @Test
     void neitherAClientNorAServiceProposesForAParty() {
-        party("a").permit(clerk.id());
+        party("a").permit(ServiceHarness.identity("clerk"));
         assertEnds(CoreStatus.NOT_THE_AUTHORITY, () -> clerk.call(new Erase("a")));
         assertEnds(CoreStatus.NOT_THE_AUTHORITY, () -> RequestIds.call(clerk, "id", new Erase("a")));
         assertEnds(CoreStatus.NOT_THE_AUTHORITY, () -> group.client("a").call(new EraseQuietly("a")));
@@ -125,12 +123,13 @@ class PartyRulesTest {
 
     @Test
     void aPartyNeitherDodgesNorUndoesARevocationByTheOthers() {
-        party("a").permit(clerk.id());
+        party("a").permit(ServiceHarness.identity("clerk"));
         party("a").revoke(clerk.id());
-        List.of("b", "c").forEach(name -> assertWaits(() -> party(name).revoke(clerk.id())));
-        party("d").revoke(clerk.id());
+        List.of("b", "c")
+                .forEach(name -> assertWaits(() -> party(name).withId("ban").revoke(clerk.id())));
+        party("d").withId("ban").revoke(clerk.id());
         List.of("a", "b")
                 .forEach(name -> assertEnds(
-                        CoreStatus.RECONFIGURATION_REFUSED, () -> party(name).permit(clerk.id())));
+                        CoreStatus.PERMIT_REFUSED, () -> party(name).permit(ServiceHarness.identity("clerk"))));
     }
 }

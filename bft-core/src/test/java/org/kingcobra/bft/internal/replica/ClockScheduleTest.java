@@ -14,7 +14,7 @@ import org.kingcobra.bft.model.GroupSize;
 
 class ClockScheduleTest {
     private static final long NOON = 1_000_000;
-    private static final StateTime IDLE = new StateTime(1, NOON, Long.MAX_VALUE, 1);
+    private static final StateTime IDLE = new StateTime(1, NOON, Long.MAX_VALUE, 1, false);
 
     private final ClockSchedule schedule = new ClockSchedule(100, 0);
 
@@ -27,7 +27,7 @@ class ClockScheduleTest {
 
     @Test
     void aTimerCountsAsWorkOnceItIsDue() {
-        StateTime state = new StateTime(1, NOON, NOON + 300, 1);
+        StateTime state = new StateTime(1, NOON, NOON + 300, 1, false);
         assertFalse(schedule.isDue(200, NOON + 200, state, false));
         assertTrue(schedule.isDue(300, NOON + 300, state, false));
     }
@@ -56,7 +56,7 @@ class ClockScheduleTest {
             }
             if (schedules
                     .get(replica)
-                    .isDue(now, epoch, new StateTime(1, time.nowMicros(), Long.MAX_VALUE, 1), false)) {
+                    .isDue(now, epoch, new StateTime(1, time.nowMicros(), Long.MAX_VALUE, 1, false), false)) {
                 schedules.get(replica).reported(now, epoch);
                 time = time.after(replica, epoch, 10);
                 readings += now >= hour ? 1 : 0;
@@ -80,7 +80,7 @@ class ClockScheduleTest {
         for (int look = 0; look < 600 * replicas; look++) {
             long now = 200_000L * look / replicas;
             int replica = look % replicas;
-            StateTime state = new StateTime(1, time.nowMicros(), Long.MAX_VALUE, size.f());
+            StateTime state = new StateTime(1, time.nowMicros(), Long.MAX_VALUE, size.f(), false);
             if ((now < minute || replica >= size.f()) && schedules.get(replica).isDue(now, minute + now, state, true)) {
                 schedules.get(replica).reported(now, minute + now);
                 time = time.after(replica, minute + now, 10);

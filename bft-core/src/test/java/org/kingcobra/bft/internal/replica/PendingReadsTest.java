@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,11 +39,14 @@ import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class PendingReadsTest {
+
+    private static final Map<Integer, ClientId> CLIENTS = new ConcurrentHashMap<>();
     private static final long HOLD_MICROS = 1_000;
 
     private long readSteps;
@@ -82,7 +87,8 @@ class PendingReadsTest {
     }
 
     private PendingReads.ReadRequest request(int client, long number, long minimum) {
-        ClientId key = new ClientId(Digest.hasher().add(client).digest().bytes());
+        ClientId key = CLIENTS.computeIfAbsent(
+                client, i -> ServiceHarness.identity("client " + i).id());
         return new PendingReads.ReadRequest(
                 new PendingReads.ReadId(new ClientInstance(key, 0), number),
                 minimum,
@@ -224,8 +230,8 @@ class PendingReadsTest {
         BatchExecutor state = group.unwrap(BatchExecutor.class);
         PendingReads held = new PendingReads(
                 () -> state, () -> Optional.of(new ReadMark(0, state.sequence(), state.sequence())), HOLD_MICROS);
-        List<ClientId> keys = IntStream.range(0, 71)
-                .mapToObj(i -> new ClientId(Digest.hasher().add(i).digest().bytes()))
+        List<Identity> keys = IntStream.range(0, 71)
+                .mapToObj(i -> ServiceHarness.identity("client " + i))
                 .toList();
         keys.forEach(key -> new GroupAuthority(group.client(keys.indexOf(key) < 70 ? "delta" : "acme")).permit(key));
         for (int i = 0; i < 64 * keys.size(); i++) {

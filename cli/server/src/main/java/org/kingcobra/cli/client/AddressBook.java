@@ -2,18 +2,33 @@ package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Maps;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.http.internal.JsonEncoder;
 import org.kingcobra.market.MessageId;
 import org.kingcobra.market.RequestId;
 
-/** Keys as people write them: by a name from the group's configuration, or as 64 hexadecimal digits. */
-record AddressBook(Map<String, ClientId> keys) {
+/**
+ * Clients as people write them: by a name from the key folder, or as the 64 hexadecimal digits of a key.
+ *
+ * @param clientOf gives the id of a key's client
+ */
+record AddressBook(Map<String, ClientId> keys, UnaryOperator<ClientId> clientOf) {
+    AddressBook(Map<String, ClientId> keys) {
+        this(keys, UnaryOperator.identity());
+    }
+
     ClientId key(String text) {
-        return JsonEncoder.key(keys, text);
+        return clientOf.apply(JsonEncoder.key(keys, text));
+    }
+
+    /** A view that translates a key only when its name is used. */
+    Map<String, ClientId> clients() {
+        return Maps.transformValues(keys, clientOf::apply);
     }
 
     String name(ClientId key) {

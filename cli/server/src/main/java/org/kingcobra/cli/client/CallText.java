@@ -289,12 +289,15 @@ final class CallText {
                                 .map(next -> "The trail continues with coin "
                                         + next.coin().serial() + " at payment " + next.payment()
                                         + ", which this file does not hold.")
-                                .orElse("The trail reaches back to the mint."));
+                                .orElse(
+                                        trail.isComplete()
+                                                ? "The trail reaches back to the mint."
+                                                : "The trail ends before the mint: its older payments are private."));
         return lines;
     }
 
     private String doubleSpend(DoubleSpend evidence) {
-        String flaw = evidence.reasonAgainst(group);
+        String flaw = evidence.reasonAgainst(group, evidence.accused());
         Payment spent = evidence.spent().payment();
         return flaw.isEmpty()
                 ? "Double spend: " + names.name(evidence.accused()) + " signed a payment slip for coin "
@@ -315,7 +318,7 @@ final class CallText {
     }
 
     private String equivocation(SignedReading told) {
-        return "Equivocation: sensor " + names.name(told.sensor()) + " signed ["
+        return "Equivocation: the sensor's key " + names.name(told.signer()) + " signed ["
                 + told.reading().lo() + ", "
                 + told.reading().hi() + "] to " + names.name(told.receiver()) + " for round "
                 + told.reading().round()

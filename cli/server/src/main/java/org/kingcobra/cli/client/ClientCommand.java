@@ -3,7 +3,6 @@ package org.kingcobra.cli.client;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Strings;
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.IOException;
@@ -11,10 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,11 +23,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests.PermitClient;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Permit.KeyRecovery;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -36,6 +36,8 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.GovernCommand;
+import org.kingcobra.console.ConsoleReader;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.OrderTerms;
@@ -88,6 +90,13 @@ public final class ClientCommand extends Subcommand {
             description = "with sell: the warranty to lock for each reply, in percent of the price (default: 200)")
     private int warrantyPercent = OrderTerms.DEFAULT_WARRANTY_PERCENT;
 
+    @Option(
+            names = "--recoverable",
+            description =
+                    "with key NAME PARTY: agree that the party can replace this key if it is lost. In a group of one"
+                            + " owner, PARTY is 'authority'")
+    private boolean isRecoverable;
+
     @Parameters(
             arity = "1..*",
             paramLabel = "WORD",
@@ -102,10 +111,12 @@ public final class ClientCommand extends Subcommand {
                                 .noneMatch(verb -> verb.word().equals(words.get(0))))) {
             throw new UsageException("--receipt needs a single command or query, got " + SafeText.of(words.get(0)));
         }
-        if (words.get(0).equals("key")) {
+        if (isRecoverable && !(words.get(0).equals("key") && words.size() == 3)) {
+            throw new UsageException("--recoverable belongs to a consent: expected key NAME PARTY");
+        } else if (words.get(0).equals("key")) {
             return key();
         }
-        connection.preferPartyKey();
+        connection.preferOwnKey(/* readsPrivateData= */ false);
         if (words.get(0).equals("renew")) {
             return connection.connected(Set.of(), client -> renew(client.client()));
         }
@@ -123,15 +134,20 @@ public final class ClientCommand extends Subcommand {
                 words.get(0).equals(Verb.CALL.word()) && connection.signer == null ? Verb.QUERY.word() : words.get(0);
         String line = Stream.concat(Stream.of(first), words.stream().skip(1)).collect(Collectors.joining(" "));
         Verb verb = checked(line);
+        connection.preferOwnKey(EnumSet.of(Verb.BALANCE, Verb.TRAIL, Verb.SHOW, Verb.CASES, Verb.VERDICTS)
+                .contains(verb));
         Path file = receipt;
         if (file != null) {
             OutputFile.check(file);
-            return connection.connected(
-                    EnumSet.of(verb),
-                    client -> printAndSave(verb, client.executeWithReceipt(line, Optional.ofNullable(id)), file));
         }
-        return connection.connected(
-                EnumSet.of(verb), client -> print(verb, client.execute(line, Optional.ofNullable(id), 0)));
+        return connection.connected(EnumSet.of(verb), client -> {
+            if ((verb == Verb.CASES || verb == Verb.VERDICTS) && ConsoleReader.hasPartialView(client.client())) {
+                warn("partial view: this key sees only the cases that concern it or its clients");
+            }
+            return file == null
+                    ? print(verb, client.execute(line, Optional.ofNullable(id), 0))
+                    : printAndSave(verb, client.executeWithReceipt(line, Optional.ofNullable(id)), file);
+        });
     }
 
     /** The answer is printed first, because it is valid even if its receipt cannot be saved. */
@@ -332,8 +348,10 @@ public final class ClientCommand extends Subcommand {
             }
             Identity identity = ConnectionOptions.identity(config, name);
             ClientId key = identity.id();
-            statement.ifPresent(
-                    unused -> warn("with this consent, the party can revoke the key and collect its coins"));
+            statement.ifPresent(unused -> warn(
+                    isRecoverable
+                            ? "with this consent, the party can replace the key, and so take all that the client owns"
+                            : "without --recoverable, all that the client owns is lost if this key is lost"));
             if (!key.equals(named)) {
                 config.keys().saveName(name, key);
             }
@@ -343,17 +361,22 @@ public final class ClientCommand extends Subcommand {
                                     + HexFormat.of()
                                             .formatHex(identity.sign(digest).toByteArray()))
                             .orElse("")
+                    + (isRecoverable ? GovernCommand.RECOVERABLE : "")
                     + "\n");
         }
         return ExitCode.OK;
     }
 
-    private static Digest consentTo(String party, GroupConfig config) throws UsageException {
-        Map<ClientId, String> parties = config.chain().newest().parties();
-        return Maps.filterValues(parties, party::equals).keySet().stream()
-                .findFirst()
-                .map(key -> AuthorityCommands.consentTo(config.genesis().groupId(), key))
-                .orElseThrow(() -> new UsageException("unknown party: expected one of " + parties.values()));
+    private Digest consentTo(String party, GroupConfig config) throws UsageException {
+        Collection<String> parties = config.chain().newest().parties().values();
+        Collection<String> choices = parties.isEmpty() ? List.of(GroupConfig.AUTHORITY) : parties;
+        if (!choices.contains(party)) {
+            throw new UsageException("unknown party: expected one of " + choices);
+        }
+        return PermitClient.statement(
+                config.genesis().groupId(),
+                parties.isEmpty() ? "" : party,
+                isRecoverable ? KeyRecovery.BY_PARTY : KeyRecovery.NONE);
     }
 
     /** Lists the verbs at the end of the help. */

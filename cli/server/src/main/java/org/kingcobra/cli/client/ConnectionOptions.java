@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.ClientRequests.ClientOf;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
@@ -35,8 +36,9 @@ final class ConnectionOptions {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "sign requests with the key file NAME.p12; optional for queries if the group serves all"
-                    + " clients")
+            description =
+                    "sign requests with the key file NAME.p12; optional for public queries if the group serves all"
+                            + " clients")
     @Nullable
     String signer;
 
@@ -72,10 +74,15 @@ final class ConnectionOptions {
                 work);
     }
 
-    /** Without {@code --as}, a party signs with its own key. A gateway must not call this, because it signs for other people. */
-    void preferPartyKey() throws UsageException {
+    /**
+     * Without {@code --as}, a party signs with its own key, and a single owner reads private data with its own. A gateway must not
+     * call this, because it signs for other people.
+     */
+    void preferOwnKey(boolean readsPrivateData) throws UsageException {
         if (signer == null && Files.exists(group.file())) {
-            signer = config().partyKeyName().orElse(null);
+            signer = readsPrivateData && config().keys().has(GroupConfig.AUTHORITY)
+                    ? GroupConfig.AUTHORITY
+                    : config().partyKeyName().orElse(null);
         }
     }
 
@@ -90,8 +97,9 @@ final class ConnectionOptions {
         ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(timeoutSeconds));
         try (Client client = decorator.apply(Clients.connect(config, identity, options))) {
             awaitGroup(client, onTimeout);
-            return work.run(new TextClient(
-                    client, identity, new AddressBook(config.keys().names()), allowed));
+            AddressBook names =
+                    new AddressBook(config.keys().names(), key -> Interpreter.value(client.submit(new ClientOf(key))));
+            return work.run(new TextClient(client, identity, names, allowed));
         } catch (ClientNotPermittedException e) {
             if (signer == null) {
                 throw new UsageException("the group serves only permitted keys: specify one with --as");

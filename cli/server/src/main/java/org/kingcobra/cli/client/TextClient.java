@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
@@ -25,8 +26,10 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.cli.client.TextReply.Kind;
 import org.kingcobra.fusion.service.FusionStatus;
+import org.kingcobra.http.internal.HttpApi;
 import org.kingcobra.http.internal.ReceiptRecorder;
 
 /** Executes lines of text under one key. Every method blocks, and is safe to call from any thread. */
@@ -103,18 +106,29 @@ final class TextClient {
         if (!ExecuteOnce.isId(id)) {
             return ReplyLine.error("REQUEST:<id> COMMAND, with an id of 1 to 128 printable ASCII characters");
         }
-        TextReply reply = execute(parts.length == 2 ? parts[1] : "", Optional.of(id), firstSentMicros);
+        TextReply reply =
+                execute(parts.length == 2 ? parts[1] : "", Optional.of(id), firstSentMicros, /* isForOthers= */ true);
         return new ReplyLine("REPLY:" + id + " " + reply, reply.kind());
     }
 
     /** Executes a command, at most once if it has an id. A query ignores its id. */
     TextReply execute(String command, Optional<String> id, long firstSentMicros) {
+        return execute(command, id, firstSentMicros, /* isForOthers= */ false);
+    }
+
+    private TextReply execute(String command, Optional<String> id, long firstSentMicros, boolean isForOthers) {
         try {
             Verb verb = Verb.of(command);
             if (!allowed.contains(verb)) {
                 return new TextReply(Kind.INVALID, "this gateway allows only " + Verb.words(allowed));
             }
             List<String> arguments = verb.arguments(command);
+            if (isForOthers && (verb == Verb.CALL || verb == Verb.QUERY) && mayManageKeys(arguments.get(0))) {
+                return new TextReply(Kind.INVALID, "a gateway does not sign this request: send it with your own key");
+            } else if (isForOthers && (verb == Verb.CALL || verb.isQuery()) && HttpApi.signsAsAuthority(client)) {
+                return new TextReply(
+                        Kind.INVALID, "a key of the authority reads private data: use a gateway with another key");
+            }
             Optional<RequestId> key =
                     id.filter(given -> !verb.isQuery()).map(given -> new RequestId(given, firstSentMicros));
             return run(verb, arguments, key);
@@ -128,6 +142,12 @@ final class TextClient {
                             ? "the group did not answer in time"
                             : SafeText.line(String.valueOf(cause.getMessage())));
         }
+    }
+
+    /** A caller could replace the gateway's key with its own, also within the bytes of an {@link ExecuteOnce}. */
+    private static boolean mayManageKeys(String request) {
+        return request.startsWith(ClientRequests.NAME + ".")
+                || request.equals(RecordCodec.of(ExecuteOnce.class).name());
     }
 
     /** The cause of a failed call. If the client has ended permanently, this completes {@link #ended}. */

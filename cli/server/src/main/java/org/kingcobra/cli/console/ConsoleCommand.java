@@ -44,7 +44,8 @@ public final class ConsoleCommand extends Subcommand {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "authenticate with the key file NAME.p12; required if the group serves only listed clients")
+            description = "authenticate with the key file NAME.p12, which decides whose accounts and cases are"
+                    + " shown (default: authority, if that key is in the key folder)")
     private Optional<String> reader = Optional.empty();
 
     @Option(
@@ -80,7 +81,9 @@ public final class ConsoleCommand extends Subcommand {
         Set<ClientId> seedKeys = seedKeys(config);
         ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(timeoutSeconds));
         Identity identity = GroupFileOptions.checked(
-                () -> reader.or(config::partyKeyName).map(config::identity).orElseGet(Identities::generate));
+                () -> reader.or(() -> Optional.of(GroupConfig.AUTHORITY).filter(config.keys()::has))
+                        .map(config::identity)
+                        .orElseGet(Identities::generate));
         try (Client client = Clients.connect(config, identity, options);
                 ConsoleFeed feed = new ConsoleFeed(
                         client, config, seedKeys, Duration.ofSeconds(timeoutSeconds), showsProposalValues);

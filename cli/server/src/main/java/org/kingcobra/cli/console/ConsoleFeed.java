@@ -3,6 +3,7 @@ package org.kingcobra.cli.console;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -17,7 +18,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests.ClientOf;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
@@ -63,9 +67,12 @@ final class ConsoleFeed implements AutoCloseable {
         this.client = client;
         this.config = config;
         names = ConsoleSnapshot.namesOf(config);
-        ConsoleReader reader = new ConsoleReader(client, names, seeds);
+        Supplier<ConsoleReader> reader = Suppliers.memoize(() -> new ConsoleReader(
+                client,
+                ConsoleSnapshot.byClient(client::call, names),
+                seeds.stream().map(key -> client.call(new ClientOf(key))).collect(Collectors.toSet())));
         state = new OnDemandValue<>(
-                () -> withParties(reader.read(clock.instant()), showsValues), STATE, clock, readers);
+                () -> withParties(reader.get().read(clock.instant()), showsValues), STATE, clock, readers);
         status = new OnDemandValue<>(() -> readStatus(timeout), STATUS, clock, readers);
         probe = new OnDemandValue<>(this::measureLatency, STATUS, clock, readers);
     }

@@ -115,7 +115,9 @@ final class ConsoleServer implements AutoCloseable {
             default -> feed.convictionProof(number);
         };
         return file.map(bytes -> HttpPort.response(HttpResponseStatus.OK, "application/cbor", bytes.toByteArray()))
-                .orElseGet(() -> text(HttpResponseStatus.NOT_FOUND, "the group keeps no record of that number"));
+                .orElseGet(() -> text(
+                        HttpResponseStatus.NOT_FOUND,
+                        "the group keeps no record of that number that this key may see"));
     }
 
     private static FullHttpResponse text(HttpResponseStatus status, String message) {

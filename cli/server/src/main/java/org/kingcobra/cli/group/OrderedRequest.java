@@ -8,25 +8,28 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * A request in a certified batch, as far as it can be read without its service. The group may have refused it, or may have
  * ordered it before.
- *
+ * @param caller the signing key; only an execution shows its client
  * @param body encoded as its type says
  */
 public record OrderedRequest(String caller, String type, ByteString body, boolean isCore) {
@@ -36,17 +39,20 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
             .or(CharMatcher.anyOf("0123456789._-"))
             .precomputed();
 
-    /** It verifies no signature, because a quorum has. */
+    /** A quorum has verified the signatures of the envelopes, but not those of a portal's users. */
     public static List<OrderedRequest> allIn(Batch batch) {
         List<OrderedRequest> all = new ArrayList<>();
         for (ByteString envelope : batch.envelopes()) {
             try {
                 EnvelopeBody body = EnvelopeBody.parseFrom(
                         SignedEnvelope.parseFrom(envelope).getBody());
-                String caller = HexFormat.of().formatHex(body.getClient().toByteArray());
-                body.getOperationsList()
-                        .forEach(each ->
-                                all.add(of(caller, new RequestedOperation(each.getService(), each.getPayload()))));
+                ClientId sender = new ClientId(body.getClient());
+                body.getOperationsList().forEach(each -> {
+                    RequestedOperation sent = new RequestedOperation(each.getService(), each.getPayload());
+                    all.add(UserRequest.verify(new Digest(body.getGroup()), sender, sent, Ed25519.fastest())
+                            .map(user -> of(user.id().client().toHex(), user.operation()))
+                            .orElseGet(() -> of(sender.toHex(), sent)));
+                });
             } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
                 all.add(new OrderedRequest("", "malformed", envelope, false));
             }
@@ -101,7 +107,7 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
     }
 
     public String json(long batch) {
-        return "{\"batch\":" + batch + ",\"caller\":\"" + caller + "\",\"type\":"
+        return "{\"batch\":" + batch + ",\"key\":\"" + caller + "\",\"type\":"
                 + SafeText.json(type) + ",\"base64\":\""
                 + Base64.getEncoder().encodeToString(body.toByteArray()) + "\"}";
     }

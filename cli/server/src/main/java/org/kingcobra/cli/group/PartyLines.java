@@ -1,16 +1,13 @@
 package org.kingcobra.cli.group;
 
 import com.google.common.base.Ascii;
-import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.PartyUsage;
@@ -34,44 +31,38 @@ final class PartyLines {
                 .mapToLong(time -> time.map(Duration::toSeconds).orElse(0L))
                 .sorted()
                 .toArray();
-        return "party " + usage.party() + (usage.isSuspended() ? ", suspended: " : ": ") + usage.keys() + " of "
-                + usage.keysMax() + " client keys, " + (usage.storedBytes() >> 10) + " KiB stored, "
+        return "party " + usage.party() + (usage.isSuspended() ? ", suspended: " : ": ") + usage.clients()
+                + (usage.clients() == 1 ? " client, " : " clients, ") + (usage.storedBytes() >> 10) + " KiB stored, "
                 + (usage.orderedBytes() >> 20) + " MiB ordered (" + (usage.disputableBytes() >> 20) + " disputable), "
                 + seconds[seconds.length / 2] + " s of thread time";
     }
 
-    /** The oldest permit comes first, so a thief's permits stand together. */
-    static String of(List<Permit> permits, Map<String, ClientId> names) {
-        Map<ClientId, String> byKey = new TreeMap<>();
-        names.forEach((name, key) -> byKey.putIfAbsent(key, name));
-        return permits.isEmpty()
-                ? "This party has no clients."
-                : permits.stream()
-                        .sorted(Comparator.comparingLong(Permit::batch))
-                        .map(permit -> "batch " + permit.batch() + " "
-                                + permit.key().toHex() + " "
-                                + SafeText.line(byKey.getOrDefault(permit.key(), "(no name)")) + ": "
-                                + Ascii.toLowerCase(permit.state().name())
-                                + (permit.hasConsented() ? "" : ", without its consent"))
-                        .collect(Collectors.joining("\n"));
+    /** The line begins with the batch, so that sorting the output puts a thief's permits together. */
+    static String of(Permit permit, Map<ClientId, String> names) {
+        String name = names.getOrDefault(permit.key(), names.getOrDefault(permit.client(), "(no name)"));
+        return "batch " + permit.batch() + " " + permit.client().toHex() + " " + SafeText.line(name) + ": "
+                + Ascii.toLowerCase(permit.state() + (permit.role() == Permit.Role.CLIENT ? "" : ", " + permit.role()))
+                + (permit.recovery() == Permit.KeyRecovery.BY_PARTY ? ", recoverable" : "")
+                + (permit.replacements() == 0
+                        ? ""
+                        : ", current key " + permit.key().toHex())
+                + ", issuer " + permit.issuer().abbreviated();
     }
 
-    /** A warning if a leaving party holds coins. Only the party itself can list its clients, so others count its own keys alone. */
+    /** A warning if a leaving party may hold coins. Only the party itself can read its accounts. */
     static Optional<String> strandedCoins(String party, Client client, GroupAuthority authority) {
-        Map<ClientId, String> parties = authority.configuration().parties();
-        List<ClientId> keys =
-                new ArrayList<>(Maps.filterValues(parties, party::equals).keySet());
-        if (keys.contains(client.id())) {
-            authority.permits().forEach(permit -> keys.add(permit.key()));
+        String advice = ": pay them out before the last approval, because the group then stops serving them";
+        if (!party.equals(authority.configuration().parties().get(client.key()))) {
+            return Optional.of("only " + party + " can see whether it or its clients hold coins" + advice);
         }
-        long value = Lists.partition(keys, KEYS_PER_QUERY).stream()
+        Iterator<ClientId> holders = Iterators.concat(
+                List.of(client.id()).iterator(),
+                authority.permits().map(Permit::client).iterator());
+        long value = Streams.stream(Iterators.partition(holders, KEYS_PER_QUERY))
                 .flatMap(some -> client.submit(new LedgerQueries.BalancesOf(some)).join().value().stream())
                 .flatMap(List::stream)
                 .mapToLong(LedgerQueries.Balance::value)
                 .sum();
-        return value == 0
-                ? Optional.empty()
-                : Optional.of(party + " holds coins worth at least " + value
-                        + ": pay them out before the last approval. Afterwards only the authority can collect them");
+        return value == 0 ? Optional.empty() : Optional.of(party + " holds coins worth at least " + value + advice);
     }
 }

@@ -218,13 +218,15 @@ public final class StatusCommand extends Subcommand {
         try (Client client = ReaderOptions.connect(config, identity, readTimeout())) {
             FaultRecord record = FaultRecord.read(client);
             detections.addReplicas(record);
-            String party = config.chain().newest().parties().getOrDefault(client.id(), "");
+            String party = config.chain().newest().parties().getOrDefault(client.key(), "");
             try {
                 if (!party.isEmpty()) {
                     new GroupAuthority(client).usage().forEach(usage -> detections.addParty(usage, status));
                 }
-                detections.addServices(
-                        ServiceHealth.read(client, ConsoleSnapshot.namesOf(config, party), Instant.now()));
+                detections.addServices(ServiceHealth.read(
+                        client,
+                        ConsoleSnapshot.byClient(client::call, ConsoleSnapshot.namesOf(config, party)),
+                        Instant.now()));
                 hasReadDetections = true;
             } catch (ClientException | RefusedException e) {
                 notes.add("Warnings are not shown, because they could not be read: " + e.getMessage());

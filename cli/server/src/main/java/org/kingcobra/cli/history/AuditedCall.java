@@ -144,6 +144,12 @@ public record AuditedCall(
         return Instant.EPOCH.plus(epochMicros, ChronoUnit.MICROS);
     }
 
+    /** The key that has signed the call. */
+    public ClientId key() {
+        return signed.operation().client();
+    }
+
+    /** The id of the key's client. */
     public String caller() {
         return signed.caller().client().toHex();
     }

@@ -23,6 +23,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.group.OrderedRequest;
 import org.kingcobra.http.internal.JsonDecoder;
 
@@ -49,6 +50,9 @@ public final class CallDecoder {
             return call.batch() + " " + TIME.format(call.time()) + " "
                     + caller.party().map(party -> party + "/").orElse("")
                     + caller.client().abbreviated()
+                    + (call.key().equals(caller.client())
+                            ? ""
+                            : ":" + call.key().abbreviated())
                     + " " + OrderedRequest.word(type) + " " + request + " -> "
                     + OrderedRequest.word(call.reply().statusName())
                     + (answer.equals(NULL) ? "" : " " + answer)
@@ -60,9 +64,11 @@ public final class CallDecoder {
                             : (call.isRepeat() ? " (repeats" : " (approves") + " proposal " + call.proposal() + ")");
         }
 
-        String json() {
-            return "{\"batch\":" + call.batch() + ",\"time\":\"" + call.time() + "\",\"caller\":\"" + call.caller()
-                    + "\",\"party\":"
+        /** A receipt holds only the key, and not its client. */
+        String json(boolean knowsClient) {
+            return "{\"batch\":" + call.batch() + ",\"time\":\"" + call.time() + "\",\"caller\":"
+                    + (knowsClient ? SafeText.json(call.caller()) : NULL) + ",\"key\":\""
+                    + call.key().toHex() + "\",\"party\":"
                     + call.signed().caller().party().map(SafeText::json).orElse(NULL)
                     + ",\"kind\":\"" + kind() + "\",\"type\":" + SafeText.json(type) + ",\"request\":" + request
                     + ",\"status\":" + SafeText.json(call.reply().statusName()) + ",\"answer\":" + answer
@@ -85,7 +91,7 @@ public final class CallDecoder {
     private final Map<Integer, String> services = new HashMap<>();
 
     CallDecoder(List<Mount> mounts) {
-        schema = Services.schema(mounts, RecordCodec.NEWEST);
+        schema = Services.schema(StandardServices.withClientRequests(mounts), RecordCodec.NEWEST);
         schema.entries().stream()
                 .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT)
                 .forEach(entry -> requests.put(entry.name(), entry));

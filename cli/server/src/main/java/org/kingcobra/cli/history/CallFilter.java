@@ -6,8 +6,15 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import org.kingcobra.bft.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.UsageException;
@@ -19,8 +26,8 @@ final class CallFilter {
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description = "list only the commands of this caller: a name in the key folder, or the first"
-                    + " hexadecimal digits of a key. Repeatable")
+            description = "list only the commands of this key: a name in the key folder, or its first hexadecimal"
+                    + " digits. A replay lists those of all keys of its client, and their replacements. Repeatable")
     private List<String> keys = new ArrayList<>();
 
     @Option(
@@ -32,7 +39,7 @@ final class CallFilter {
     @Option(
             names = "--type",
             paramLabel = "NAME",
-            description = "list only this type of request, such as Offer or permit. Repeatable")
+            description = "list only this type of request, such as Offer or clients.ReplaceKey. Repeatable")
     private List<String> types = new ArrayList<>();
 
     @Option(
@@ -50,6 +57,21 @@ final class CallFilter {
 
     @Option(names = "--core", description = "also list internal commands, such as the replicas' clock readings")
     private boolean showsCore;
+
+    /** The clients that a replay has skipped, because {@code --key} names one of their later keys. */
+    private final Set<String> skipped = new TreeSet<>();
+
+    /** Selects the skipped clients for another replay, and returns whether there are any. */
+    boolean selectSkipped() {
+        boolean hasSome = !skipped.isEmpty();
+        keys = hasSome ? List.copyOf(skipped) : keys;
+        skipped.clear();
+        return hasSome;
+    }
+
+    boolean hasKeys() {
+        return !keys.isEmpty();
+    }
 
     boolean isEmpty() {
         return keys.isEmpty() && parties.isEmpty() && types.isEmpty() && since.isEmpty() && before.isEmpty();
@@ -81,15 +103,34 @@ final class CallFilter {
     }
 
     /** All but the filter by type, which needs the decoded request. */
-    Predicate<AuditedCall> of(GroupConfig group) throws UsageException {
+    BiPredicate<AuditedCall, BatchExecutor> of(GroupConfig group) throws UsageException {
         Predicate<String> callers = callers(group);
         Instant from = since.isPresent() ? time(since.get()) : Instant.MIN;
         Instant end = before.isPresent() ? time(before.get()) : Instant.MAX;
-        return call -> (showsCore || call.kind() != AuditedCall.Kind.CORE)
-                && (keys.isEmpty() || callers.test(call.caller()))
+        return (call, state) -> (showsCore || call.kind() != AuditedCall.Kind.CORE)
+                && (keys.isEmpty() || concerns(call, callers, state))
                 && (parties.isEmpty() || parties.stream().anyMatch(call.signed().caller()::isOf))
                 && !call.time().isBefore(from)
                 && call.time().isBefore(end);
+    }
+
+    /** Whether a wanted client has sent the call, or has got a new key by it. */
+    private boolean concerns(AuditedCall call, Predicate<String> wanted, BatchExecutor state) {
+        boolean isSender = isWanted(call.key(), call.signed().caller(), wanted);
+        Optional<ClientId> newKey = Optional.of(call.request())
+                .filter(request ->
+                        request.service() == NamedRequest.TAG && call.reply().isDone())
+                .flatMap(request -> NamedRequest.decode(request.payload(), ReplaceKey.class))
+                .map(ReplaceKey::newKey);
+        return newKey.filter(key -> isWanted(key, state.requester(key), wanted)).isPresent() || isSender;
+    }
+
+    private boolean isWanted(ClientId key, Requester owner, Predicate<String> wanted) {
+        String client = owner.client().toHex();
+        if (wanted.test(key.toHex()) && !wanted.test(client)) {
+            skipped.add(client);
+        }
+        return wanted.test(client);
     }
 
     boolean admitsType(String type) {

@@ -93,7 +93,8 @@ final class ServiceMeters implements AutoCloseable {
                 .holder(replica.id())
                 .map(Configuration.Member::party)
                 .orElse("");
-        return ServiceHealth.readFrom(ownState, ConsoleSnapshot.namesOf(config, party), Instant.now());
+        return ServiceHealth.readFrom(
+                ownState, ConsoleSnapshot.byClient(ownState, ConsoleSnapshot.namesOf(config, party)), Instant.now());
     }
 
     /**

@@ -69,13 +69,13 @@ class GatewayIT {
     private static final int WAIT_MILLIS = 120_000;
 
     private static final List<String> SCRIPT = List.of(
-            "REQUEST:1 mint 100 authority",
+            "REQUEST:1 send 1 bob",
             "REQUEST:2 send 30 alice",
             "REQUEST:2 send 30 alice",
             "REQUEST:3 send 99 bob",
             "REQUEST:4 request 1 5 hello",
-            "REQUEST:5 channel hall C 1h 0.5 0 authority",
-            "REQUEST:6 reading hall authority 2.5",
+            "REQUEST:5 channel hall C 1h 0.5 0 gateway",
+            "REQUEST:6 reading hall gateway 2.5",
             "REQUEST:7 fuse hall",
             "REQUEST:8 execute x",
             "REQUEST:9 balance");
@@ -162,11 +162,12 @@ class GatewayIT {
             for (int i = 0; i < 16 && group.status().sequence() < 16; i++) {
                 group.run("gateway", "mint 1 bob"); // It is ordered and refused.
             }
+            group.run("authority", "mint 101 gateway");
             group.run("authority", "enrol bob");
             group.run("bob", "define 1 translation");
             // An offer holds its envelope's digest. Only the route of a client's first envelope is free of timing.
             group.asAnotherProcess("bob").execute("offer 1 french 5 60", Optional.empty(), 0);
-            List<String> replies = way.run(group.as("authority"));
+            List<String> replies = way.run(group.as("gateway"));
             Map<String, Digest> roots = new TreeMap<>(group.status().stateRoots());
             assertNotNull(roots.remove("host")); // It remembers those batches.
             return new End(replies, roots);

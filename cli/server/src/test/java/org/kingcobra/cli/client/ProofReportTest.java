@@ -131,6 +131,10 @@ class ProofReportTest {
         }
         assertSays(report(bob.receipt(trail), LEDGER), "continues with coin 1 at payment 1,");
 
+        CoinId paid = bob.call(new LedgerCommands.MintAmount(3, BOB)).first();
+        bob.call(new Money.Pay(ALICE, 3));
+        assertSays(report(harness.client("alice").receipt(new TrailOf(paid, 0)), LEDGER), "ends before the mint");
+
         CoinId young = bob.call(new LedgerCommands.MintAmount(7, BOB)).first();
         harness.advance(Duration.ofDays(401));
         for (int i = 0; i < 20; i++) {
@@ -272,7 +276,7 @@ class ProofReportTest {
         Client alice = harness.client("alice");
         alice.call(new Convict("a can\u001b[2J\nVALID"));
 
-        String text = report(alice.receipt(new LookUpVerdict(1)), LEDGER, court);
+        String text = report(harness.client("bob").receipt(new LookUpVerdict(1)), LEDGER, court);
 
         assertTrue(text.contains("Verdict 1 of 2027-01-15T08:00:00Z is about bob. Proof of littering: a can"), text);
         assertFalse(text.contains("\u001b") || text.contains("\nVALID"), text);

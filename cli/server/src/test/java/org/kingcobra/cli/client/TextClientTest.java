@@ -14,15 +14,23 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.ClientRequests.ReplaceKey;
+import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
@@ -106,6 +114,40 @@ class TextClientTest {
     }
 
     @Test
+    void aGatewaysCallerCanNeitherTakeItsKeyNorReadAsTheAuthority() throws UsageException {
+        try (TextGroup group = new TextGroup()) {
+            TextClient gateway = group.as("gateway");
+            ReplaceKey theft = ReplaceKey.signedBy(
+                    Identities.wellKnown("thief"),
+                    gateway.client().groupId(),
+                    gateway.client().id());
+            ByteString request = NamedRequest.payloadOf(theft);
+            ApiSchema schema = Describe.ask(gateway.client());
+            for (ByteString payload :
+                    List.of(request, NamedRequest.payloadOf(new ExecuteOnce("x", NamedRequest.TAG, request)))) {
+                NamedRequest named = NamedRequest.decode(payload).orElseThrow();
+                String json = schema.entries().stream()
+                        .filter(entry -> entry.name().equals(named.name()))
+                        .map(entry -> new JsonDecoder(schema).decode(entry.type(), named.body()))
+                        .collect(Collectors.joining());
+                assertAnswer("INVALID a gateway does not sign", gateway, "call " + named.name() + " " + json);
+            }
+            TextClient mint = group.as("authority");
+            assertAnswer("OK minted=5", mint, "mint 5 gateway");
+            for (String line : List.of("balance gateway", "cases", "call mac.PaymentOf {\"number\":1}")) {
+                assertAnswer("INVALID a key of the authority", mint, line);
+            }
+            assertAnswer("OK 5", gateway, "balance");
+        }
+    }
+
+    private static void assertAnswer(String start, TextClient gateway, String line) {
+        String reply =
+                gateway.answer(ByteString.copyFromUtf8("REQUEST:1 " + line), 0).text();
+        assertTrue(reply.startsWith("REPLY:1 " + start), reply);
+    }
+
+    @Test
     void moneyAndMarket() throws UsageException {
         assertDialogue("""
                 alice mint 5 alice => REFUSED NOT_THE_AUTHORITY
@@ -116,7 +158,9 @@ class TextClientTest {
                 alice send 10 nobody => INVALID expected a key .*
                 alice send 10 => INVALID expected send AMOUNT TO [TEXT]
                 alice balance => OK 70
-                alice trail 10 => OK payment=2 holder=bob how=SENT .*; payment=1 holder=alice how=MINTED .*
+                alice trail 10 => REFUSED NOT_A_READER .*
+                bob trail 10 => OK payment=2 holder=bob how=SENT [^;]*; private=.*
+                authority trail 10 => OK payment=2 holder=bob how=SENT .*; payment=1 holder=alice how=MINTED .*
                 alice trail 99 => REFUSED COIN_UNKNOWN coin 99
                 bob define 1 translation => OK defined=translation
                 bob offer 1 french 20 60 => REFUSED NOT_A_MEMBER join the court with a bond before you sell
@@ -133,7 +177,8 @@ class TextClientTest {
                 alice#1 request 1 50 good  morning => OK request=$R provider=bob price=20
                 bob show $R => OK state=OPEN provider=bob price=20 text="good  morning"
                 bob#1 reply $R bonjour => OK earned=20
-                alice balance bob => OK 50
+                alice balance bob => REFUSED NOT_A_READER .*
+                authority balance bob => OK 50
                 alice dispute $R => REFUSED NOT_DISPUTABLE the request has no open dispute window.*
                 """);
     }
@@ -174,7 +219,7 @@ class TextClientTest {
                 alice verdicts => OK verdict=1 accused=bob evidence=TESTIMONY outcome=CONCEDED claimant=alice .* is conceded."
                 alice verdicts 2 => REFUSED VERDICT_UNKNOWN
                 alice members bob => OK member=bob name="Bob" standing=GOOD bond=100 qos=0.507
-                alice balance bob => OK 80
+                bob balance => OK 80
                 bob join Bob 50 => REFUSED BOND_TOO_SMALL .*
                 bob join Bob 150 => OK .*
                 alice request-from authority 1 20 hello => REFUSED NOT_OFFERED

@@ -141,8 +141,8 @@ class BootstrapCommandsTest {
         Mount[] mounts = StandardServices.mounts(GroupConfig.load(file("coins")).services())
                 .toArray(Mount[]::new);
         ServiceHarness group = ServiceHarness.ofParties(PARTIES, 3, mounts);
-        ClientId friend = group.client("friend").id();
-        new GroupAuthority(group.client("a")).permit(friend);
+        ClientId friend = ServiceHarness.identity("friend").id();
+        new GroupAuthority(group.client("a")).permit(ServiceHarness.identity("friend"));
         for (Command<?> command : List.<Command<?>>of(
                 new LedgerCommands.Mint(100, 1, friend),
                 new CourtCommands.Enrol(friend),

@@ -33,6 +33,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
 import org.kingcobra.cli.table.TimeText;
+import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.client.CourtReader;
 import picocli.CommandLine.Command;
@@ -163,10 +164,11 @@ public final class MeritCommand extends Subcommand {
         }
         Map<ClientId, String> names = new TreeMap<>();
         group.keys().names().forEach((name, key) -> names.putIfAbsent(key, name));
-        Function<ClientId, String> name = key -> names.getOrDefault(key, CourtCommands.subject(key));
         try (Client client =
                 Clients.connect(group, group.partyKeyName().map(group::identity).orElseGet(Identities::generate))) {
             client.awaitConnected();
+            Map<ClientId, String> clients = ConsoleSnapshot.byClient(client::call, names);
+            Function<ClientId, String> name = key -> clients.getOrDefault(key, CourtCommands.subject(key));
             return new CourtReader(client)
                     .citations().stream()
                             .map(cited -> new Citation<>(

@@ -37,6 +37,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.service.StateEntry;
+import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.history.AuditedCall;
 import org.kingcobra.cli.history.CallDecoder;
 import org.kingcobra.cli.history.HistoryCommand;
@@ -51,7 +52,7 @@ final class HistoryTables implements HistoryCommand.Tables {
     private static final String CALL = column(NUMBER, "batch")
             + column(NUMBER, "position")
             + column(TIME, "time")
-            + texts("caller", "party", "request_id");
+            + texts("caller", "key", "party", "request_id");
 
     private record TypedTable(TableWriter file, List<RecordColumns> parts) {
         void write(List<@Nullable Object> row, List<String> values) {
@@ -76,7 +77,7 @@ final class HistoryTables implements HistoryCommand.Tables {
     HistoryTables(Path target, List<Mount> mounts) throws IOException {
         this.target = target;
         this.mounts = mounts;
-        schema = Services.schema(mounts, RecordCodec.NEWEST);
+        schema = Services.schema(StandardServices.withClientRequests(mounts), RecordCodec.NEWEST);
         schema.entries().stream()
                 .filter(entry -> entry.kind() == ApiSchema.Kind.EVENT)
                 .forEach(entry -> eventTypes.put(entry.name(), entry));
@@ -132,6 +133,7 @@ final class HistoryTables implements HistoryCommand.Tables {
             position,
             call.signed().agreedTimeMicros(),
             call.caller(),
+            call.key().toHex(),
             call.signed().caller().party(),
             call.requestId()
         };

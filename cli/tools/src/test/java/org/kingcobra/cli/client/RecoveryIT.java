@@ -140,10 +140,10 @@ class RecoveryIT {
         assertTrue(said.contains("new-1.p12 is the key of an old replica"), said);
         assertFalse(Files.exists(folder.resolve(name + "/new-1.p12")));
         GroupConfig config = start(name, 3);
-        try (Client alice = Clients.connect(config, config.identity("alice"), LoopbackGroup.PATIENT)) {
-            MacClient ledger = new MacClient(alice);
-            assertTrue(ledger.balance(alice.id()).join().orThrow() >= aliceAtLeast);
-            Trail trail = alice.receipt(new TrailOf(new CoinId(1), 0)).answer().orThrow();
+        try (Client owner = Clients.connect(config, config.identity("authority"), LoopbackGroup.PATIENT)) {
+            MacClient ledger = new MacClient(owner);
+            assertTrue(ledger.balance(config.identity("alice").id()).join().orThrow() >= aliceAtLeast);
+            Trail trail = owner.receipt(new TrailOf(new CoinId(1), 0)).answer().orThrow();
             assertEquals("", trail.reasonAgainst(trail.head()));
             assertEquals(
                     List.of(

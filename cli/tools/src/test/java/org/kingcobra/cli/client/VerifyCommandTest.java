@@ -225,7 +225,7 @@ class VerifyCommandTest {
                 new Reading(round, 7, 8));
         assertSays(
                 ExitCode.OK,
-                "Equivocation: sensor bob signed [7, 8] to alice for round " + round,
+                "Equivocation: the sensor's key bob signed [7, 8] to alice for round " + round,
                 verify(client("alice").receipt(new ShowReading(told)).file()));
     }
 

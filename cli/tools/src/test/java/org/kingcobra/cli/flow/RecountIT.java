@@ -101,7 +101,7 @@ class RecountIT {
                 Ledger.mount(LedgerConfiguration.defaults(id(mintParty), 1L << 40)))) {
             List<Client> clients = parties.stream().map(group::client).toList();
             transfer(clients);
-            checkTrails(new MacClient(clients.get(hubParty)));
+            checkTrails(new MacClient(clients.get(mintParty)));
         }
         Map<Path, Digest> before = contents(home);
         FlowCommandTest.assertHas(

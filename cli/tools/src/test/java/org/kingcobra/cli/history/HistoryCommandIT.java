@@ -248,7 +248,7 @@ class HistoryCommandIT {
         List<GroupAuthority> parties = PARTIES.stream()
                 .map(name -> new GroupAuthority(client(Identities.wellKnown(name)), WAIT))
                 .toList();
-        parties.get(1).permit(CLERK.id());
+        parties.get(1).permit(CLERK);
         Client clerk = client(CLERK);
         trade(clerk, parties);
         for (int id = 0; id < 4; id++) {

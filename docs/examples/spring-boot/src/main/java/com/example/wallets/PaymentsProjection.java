@@ -12,8 +12,8 @@ class PaymentsProjection {
     SqlProjection<Paid> payments(JdbcTemplate sql) {
         return SqlProjection.of("payments", "wallets", Paid.class, event -> {
             Paid paid = event.value();
-            sql.update("insert into payments (id, owner, shop, cents, fee) values (?, ?, ?, ?, ?)",
-                    paid.id(), paid.owner(), paid.shop(), paid.cents(), paid.fee());
+            sql.update("insert into payments (id, payer, payee, cents, fee) values (?, ?, ?, ?, ?)",
+                    paid.id(), paid.payer(), paid.payee(), paid.cents(), paid.fee());
         });
     }
 }

@@ -1,72 +1,119 @@
 package com.example.wallets;
 
 import jakarta.validation.constraints.Max;
-import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.Positive;
-import jakarta.validation.constraints.Size;
+import java.util.Map;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.Money;
 
-/** Prepaid wallets, from which their owners pay shops. Every replica runs its own instance, so this class is no Spring bean. */
+/**
+ * Named wallets, whose owners pay each other with the ledger's coins. A client keeps its id when its key is replaced, so
+ * no code here deals with that. Every replica runs its own instance, so this class is no Spring bean.
+ */
 public final class Wallets {
-    public record Deposit(@NotBlank @Size(max = 64) String owner, @Positive @Max(1_000_000) long cents)
-            implements Command<Wallet> {}
+    /** From the authority: names the client that opens wallets, earns the fees and reads all payments. */
+    public record AppointPortal(ClientId portal) implements Command<Done> {}
 
-    public record Pay(String owner, @NotBlank @Size(max = 64) String shop, @Positive @Max(1_000_000) long cents)
-            implements Command<Paid> {
-        public Pay {
-            // PostgreSQL cannot store this character, so the event would stop the projection.
-            if ((owner + shop).indexOf('\0') >= 0) {
-                throw new IllegalArgumentException("a name must not contain the character NUL");
-            }
-        }
-    }
+    public record HasPortal() implements Query<Boolean> {}
 
-    public record WalletOf(String owner) implements Query<Wallet> {}
+    /** From the portal, which pays the welcome credit. It is safe to repeat. */
+    public record Open(String name, ClientId owner, Digest recoveryHash) implements Command<Done> {}
 
-    /** The stored state of one owner. Amounts are in cents. */
-    public record Wallet(long balance, long fees, int payments) {}
+    /** From the portal: asks for the owner of a wallet, if this is the hash of its recovery code. */
+    public record CheckRecoveryCode(String name, Digest hash) implements Query<ClientId> {}
+
+    /** The payer is the client that signs, so nobody can name another one. */
+    public record Pay(String payee, @Positive @Max(1_000_000) long cents) implements Command<Paid> {}
+
+    public record MyWallet() implements Query<Summary> {}
+
+    public record Summary(String name, ClientId owner, long fees, int payments) {}
+
+    /** The stored state of one wallet. Amounts are in cents. */
+    public record Wallet(ClientId owner, Digest recoveryHash, long fees, int payments) {}
 
     /** The answer to a payment, and its event. */
-    public record Paid(long id, String owner, String shop, long cents, long fee) {}
+    public record Paid(long id, String payer, String payee, long cents, long fee) {}
 
     public enum Refusal {
+        NOT_THE_PORTAL,
+        NAME_TAKEN,
+        OWNER_HAS_WALLET,
         UNKNOWN_WALLET,
-        INSUFFICIENT_FUNDS
+        WRONG_RECOVERY_CODE
     }
 
     private static final long FEE_CENTS = 10;
+    private static final long WELCOME_CENTS = 1_000;
 
+    private final ServiceCell<ClientId> portal;
     private final ServiceMap<String, Wallet> wallets;
+    private final ServiceIndex<ClientId, String, Wallet> byOwner;
 
     public Wallets(Definition service) {
+        portal = service.cell("portal", ClientId.class, ClientId.AUTHORITY);
         wallets = service.map("wallets", String.class, Wallet.class);
-        service.event(Paid.class);
+        // With a second wallet, the thief of a key could register a recovery code for its victim.
+        byOwner = wallets.index("owner", ClientId.class, Wallet::owner).unique(Refusal.OWNER_HAS_WALLET);
+        service.requires(Money.Pay.class);
+        service.event(Paid.class, (subject, reader) -> isPortal(reader));
         service.retainEvents(1_000_000, 512L << 20); // A projection may fall behind by this many events or bytes.
-        service.command(Deposit.class, this::deposit);
+        service.governed().action(AppointPortal.class, (appoint, call) -> portal.set(appoint.portal()));
+        service.action(Open.class, this::open);
         service.command(Pay.class, (pay, call) -> pay(pay, FEE_CENTS, call));
-        service.query(WalletOf.class, query -> wallets.require(query.owner(), Refusal.UNKNOWN_WALLET));
+        service.query(HasPortal.class, query -> !portal.get().equals(ClientId.AUTHORITY));
+        service.query(CheckRecoveryCode.class, this::checkRecoveryCode);
+        service.query(MyWallet.class, (query, reader) -> {
+            Map.Entry<String, Wallet> own = walletOf(reader);
+            return new Summary(own.getKey(), reader.client(), own.getValue().fees(), own.getValue().payments());
+        });
     }
 
-    private Wallet deposit(Deposit deposit, Invocation call) {
-        return wallets.update(
-                deposit.owner(),
-                new Wallet(0, 0, 0),
-                old -> new Wallet(old.balance() + deposit.cents(), old.fees(), old.payments()));
+    private boolean isPortal(Requester sender) {
+        return sender.client().equals(portal.get());
     }
 
+    private Map.Entry<String, Wallet> walletOf(Requester sender) {
+        return byOwner.withKey(sender.client()).first().orElseThrow(() -> new RefusedException(Refusal.UNKNOWN_WALLET));
+    }
+
+    private void open(Open open, Invocation call) {
+        call.require(isPortal(call), Refusal.NOT_THE_PORTAL);
+        Wallet old = wallets.get(open.name()).orElse(null);
+        if (old == null) {
+            wallets.put(open.name(), new Wallet(open.owner(), open.recoveryHash(), 0, 0));
+            call.call(new Money.Pay(open.owner(), WELCOME_CENTS, "welcome"));
+        } else {
+            call.require(old.owner().equals(open.owner()) && old.recoveryHash().equals(open.recoveryHash()), Refusal.NAME_TAKEN);
+        }
+    }
+
+    private ClientId checkRecoveryCode(CheckRecoveryCode check, Requester reader) {
+        return wallets.get(check.name())
+                .filter(wallet -> isPortal(reader) && wallet.recoveryHash().equals(check.hash()))
+                .orElseThrow(() -> new RefusedException(Refusal.WRONG_RECOVERY_CODE))
+                .owner();
+    }
+
+    /** If the ledger refuses either payment, the whole command has no effect. */
     private Paid pay(Pay pay, long fee, Invocation call) {
-        Wallet old = wallets.require(pay.owner(), Refusal.UNKNOWN_WALLET);
-        long total = pay.cents() + fee;
-        call.require(
-                old.balance() >= total,
-                Refusal.INSUFFICIENT_FUNDS,
-                "the payment costs " + total + " cents, but the wallet holds " + old.balance());
-        wallets.put(pay.owner(), new Wallet(old.balance() - total, old.fees() + fee, old.payments() + 1));
-        Paid paid = new Paid(call.nextId(), pay.owner(), pay.shop(), pay.cents(), fee);
+        Map.Entry<String, Wallet> own = walletOf(call);
+        Wallet old = own.getValue();
+        call.call(new Money.Pay(wallets.require(pay.payee(), Refusal.UNKNOWN_WALLET).owner(), pay.cents()));
+        call.call(new Money.Pay(portal.get(), fee, "fee"));
+        wallets.put(own.getKey(), new Wallet(old.owner(), old.recoveryHash(), old.fees() + fee, old.payments() + 1));
+        Paid paid = new Paid(call.nextId(), own.getKey(), pay.payee(), pay.cents(), fee);
         call.publish(paid);
         return paid;
     }

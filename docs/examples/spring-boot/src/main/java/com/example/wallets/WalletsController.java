@@ -1,57 +1,71 @@
 package com.example.wallets;
 
-import com.example.wallets.Wallets.Deposit;
+import com.example.wallets.Wallets.MyWallet;
 import com.example.wallets.Wallets.Paid;
 import com.example.wallets.Wallets.Pay;
-import com.example.wallets.Wallets.Wallet;
-import com.example.wallets.Wallets.WalletOf;
+import com.example.wallets.Wallets.Summary;
 import jakarta.validation.constraints.Pattern;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.spring.Projections;
+import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
 
-/** A caller may repeat a command with the same Idempotency-Key. It takes effect once, and each repeat gets the first answer. */
+/** Each call is signed with its user's key, and all users share the connections of one client. */
 @RestController
 class WalletsController {
-    private static final String REQUEST_ID = "[!-~]{1,128}";
+    record Overview(String name, long balance, long fees, int payments) {}
 
-    record Revenue(String shop, long payments, long cents) {}
+    record Revenue(String payer, long payments, long cents) {}
 
     private final Client client;
+    private final Projections projections;
     private final JdbcClient sql;
 
-    WalletsController(Client client, JdbcClient sql) {
+    WalletsController(Client client, Projections projections, JdbcClient sql) {
         this.client = client;
+        this.projections = projections;
         this.sql = sql;
     }
 
-    @PostMapping("/deposits")
-    Wallet deposit(@RequestHeader("Idempotency-Key") @Pattern(regexp = REQUEST_ID) String id, @RequestBody Deposit deposit) {
-        return RequestIds.call(client, id, deposit);
-    }
-
+    /** A user may repeat a payment with the same Idempotency-Key. It takes effect once, and each repeat gets the first answer. */
     @PostMapping("/payments")
-    Paid pay(@RequestHeader("Idempotency-Key") @Pattern(regexp = REQUEST_ID) String id, @RequestBody Pay pay) {
-        return RequestIds.call(client, id, pay);
+    Paid pay(
+            @RequestHeader("Authorization") String token,
+            @RequestHeader("Idempotency-Key") @Pattern(regexp = "[!-~]{1,128}") String id,
+            @RequestBody Pay pay) {
+        return RequestIds.call(client.as(Secrets.keyOf(token)), id, pay);
     }
 
-    /** The group answers this, so it includes every answered command. */
-    @GetMapping("/wallets/{owner}")
-    Wallet wallet(@PathVariable String owner) {
-        return client.call(new WalletOf(owner));
+    @GetMapping("/wallet")
+    Overview wallet(@RequestHeader("Authorization") String token) {
+        Client user = client.as(Secrets.keyOf(token));
+        Summary own = user.call(new MyWallet());
+        long balance = user.call(new BalancesOf(List.of(own.owner()))).get(0).value();
+        return new Overview(own.name(), balance, own.fees(), own.payments());
     }
 
-    /** The database answers this, so it can lack the newest payments. */
+    /** The database holds the payments of all users, so the group first identifies the caller. */
     @GetMapping("/revenue")
-    List<Revenue> revenue() {
-        return sql.sql("select shop, count(*) as payments, sum(cents) as cents from payments group by shop order by shop")
+    List<Revenue> revenue(@RequestHeader("Authorization") String token) throws InterruptedException {
+        String name = client.as(Secrets.keyOf(token)).call(new MyWallet()).name();
+        try {
+            projections.await("payments", Duration.ofSeconds(15));
+        } catch (TimeoutException e) {
+            throw new ResponseStatusException(HttpStatus.SERVICE_UNAVAILABLE, e.getMessage(), e);
+        }
+        return sql.sql("select payer, count(*) as payments, sum(cents) as cents from payments where payee = ? group by payer order by payer")
+                .param(name)
                 .query(Revenue.class)
                 .list();
     }

@@ -63,13 +63,10 @@ final class AuthorityCommandGenerator {
                     command.setLostKeyOf(random.pick(command.getReplaced().getPartiesList()));
                 }
             }
-            case DROP_PERMITS_SINCE -> command.setDropPermitsSince(group.sequence() - random.below(40));
             case CLIENT_POLICY ->
                 command.setClientPolicy(ClientPolicyProto.newBuilder().setRestricted(onceIn(2)));
             case SUSPEND -> command.setSuspend("party-" + random.below(4));
             case LIFT_SUSPENSION -> command.setLiftSuspension("party-" + random.below(4));
-            case PERMIT -> command.setPermit(cut(material.key(chain)));
-            case REVOKE -> command.setRevoke(cut(material.key(chain)));
             case RETRACT -> command.setRetract(true);
             case UPGRADE -> command.setUpgrade(upgrade(group));
             case LIFT -> command.setLift(lift(group));

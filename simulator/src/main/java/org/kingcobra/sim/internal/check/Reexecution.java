@@ -21,6 +21,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
@@ -149,10 +150,8 @@ final class Reexecution implements Check, Order {
         private final ArrayDeque<EnvelopeReply> recalled = new ArrayDeque<>();
         private int nextReply;
         private int command;
-        /** Whether the client policy admits the sender of the present envelope. */
+        /** Whether the sender's party was suspended before the present envelope. */
         private boolean isSuspended;
-
-        private boolean isServed;
 
         OneBatch(Executed event) {
             this.event = event;
@@ -249,7 +248,6 @@ final class Reexecution implements Check, Order {
                     envelope,
                     services.clock().isFounder(envelope.client()),
                     services.core().partyOf(envelope.client()));
-            isServed = services.core().serves(envelope.client());
             isSuspended = services.core().isSuspended(envelope.client());
             int end = firstPutOff(reply);
             for (int i = 0; i < end && !stopped; i++) {
@@ -291,7 +289,8 @@ final class Reexecution implements Check, Order {
         private Optional<Reply> execute(Envelope envelope, int index, Reply actual) {
             RequestedOperation operation = envelope.operations().get(index);
             int number = command++;
-            boolean mayRun = isServed && (!isSuspended || CoreModel.survivesSuspension(operation, index));
+            boolean mayRun = services.core().serves(envelope.client())
+                    && (!isSuspended || CoreModel.survivesSuspension(operation, index));
             if (!mayRun && !services.core().isDuty(event.sequence(), envelope.client(), operation)) {
                 expect(services.core().notServed(), envelope, index, actual);
                 return Optional.empty();
@@ -306,32 +305,41 @@ final class Reexecution implements Check, Order {
                 return Optional.empty();
             }
             if (operation.service() == CoreCommands.TAG) {
-                CoreModel.Step step = new CoreModel.Step(
-                        event.sequence(),
-                        envelope.client(),
-                        envelope.firstOperation(),
-                        windows.isLatest(envelope, index),
-                        windows.isAtFloor(envelope, index),
-                        services.clock().nowMicros());
                 services.core()
-                        .apply(step, CoreModel.parse(operation.payload()))
+                        .apply(stepOf(envelope, index), CoreModel.parse(operation.payload()))
                         .ifPresent(prediction -> expect(prediction, envelope, index, actual));
                 executeCoreCommand(envelope, index, actual);
+                return Optional.empty();
+            }
+            Optional<Request<?>> aboutClients = CoreModel.clientRequestIn(operation);
+            if (aboutClients.isPresent()) {
+                expect(services.core().apply(stepOf(envelope, index), aboutClients.get()), envelope, index, actual);
                 return Optional.empty();
             }
             if (operation.service() != NamedRequest.TAG && !services.tags().contains(operation.service())) {
                 return Optional.of(Reply.refused(CoreStatus.UNKNOWN_SERVICE));
             }
             Ordered command = new Ordered(
-                    event.sequence(),
-                    number,
-                    envelope.operationId(index),
-                    operation.payload(),
-                    services.clock().nowMicros(),
-                    new Origin(envelope.bytes(), index));
+                            event.sequence(),
+                            number,
+                            envelope.operationId(index),
+                            operation.payload(),
+                            services.clock().nowMicros(),
+                            new Origin(envelope.bytes(), index))
+                    .as(services.core().permits().clientOf(envelope.client()));
             Optional<Reply> expected = services.model().apply(operation.service(), command);
             services.model().answered(operation.service(), command, actual);
             return expected;
+        }
+
+        private CoreModel.Step stepOf(Envelope envelope, int index) {
+            return new CoreModel.Step(
+                    event.sequence(),
+                    envelope.client(),
+                    envelope.firstOperation(),
+                    windows.isLatest(envelope, index),
+                    windows.isAtFloor(envelope, index),
+                    services.clock().nowMicros());
         }
 
         /** A service may fail at the time that a clock reading brings, which {@code service-never-throws} reports. */

@@ -9,7 +9,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.ClientRequests.RevokeClient;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Permit;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -31,9 +37,12 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.sim.internal.actors.ClientRequestGenerator;
 import org.kingcobra.sim.internal.actors.CoreCommandGenerator;
 import org.kingcobra.sim.internal.actors.ReplayMaterial;
 import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.internal.model.ModelPermits;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
@@ -47,6 +56,7 @@ final class CoreActors {
     private static final int APPROVALS_IN_A_BURST = 66;
     private static final int STARTS_IN_A_BURST = 16;
     private static final int INSTANCES = 7;
+    private static final int NAMED_KEYS_MAX = 32;
     private static final int ONE_IN_FILLS_THE_RECORD = 64;
     private static final List<Integer> WEIGHTS = List.of(0, 1, 1, 2, 5);
 
@@ -54,6 +64,7 @@ final class CoreActors {
     private final RandomStream random;
     private final ReplayMaterial material;
     private final CoreCommandGenerator generator;
+    private final ClientRequestGenerator requests;
     private final BatchExecutor executor;
     private final Consumer<Envelope> network;
     /** Each run has much of a few moves and verbs (Groce et al., "Swarm testing", ISSTA 2012). */
@@ -64,15 +75,23 @@ final class CoreActors {
     private final Map<ClientInstance, Long> nextNumbers = new TreeMap<>();
 
     private long clockMicros = LONG_STEP_MICROS;
+    private long lastApproved;
 
     /** @param network takes each signed envelope */
-    CoreActors(CoreGroup group, RandomStream random, BatchExecutor executor, Consumer<Envelope> network) {
+    CoreActors(
+            CoreGroup group,
+            RandomStream random,
+            BatchExecutor executor,
+            ModelPermits permits,
+            Consumer<Envelope> network) {
         this.group = group;
         this.random = random;
         this.executor = executor;
         this.network = network;
         this.material = new ReplayMaterial(random);
         this.generator = new CoreCommandGenerator(random, material, () -> group.keys, group::newKey);
+        this.requests =
+                new ClientRequestGenerator(random, permits, group.genesis.groupId(), group.named, this::nameKey);
         group.clients.forEach(client -> material.add(client.id()));
         group.genesis.authorityKeys().forEach(material::add);
         List<Runnable> all = List.of(
@@ -85,6 +104,7 @@ final class CoreActors {
                 this::conspire,
                 this::call,
                 this::crowd,
+                this::manageClients,
                 this::govern,
                 this::doDuties);
         moves.addAll(all.subList(0, 3));
@@ -149,7 +169,7 @@ final class CoreActors {
     /** A present or former member or holder of the authority, or a client. */
     private Identity anybody() {
         return switch (random.below(6)) {
-            case 0, 2 -> random.pick(group.clients);
+            case 0, 2 -> client();
             case 1 ->
                 group.identity(random.pick(
                         recentConfiguration().authority().orElseThrow().keys()));
@@ -300,18 +320,64 @@ final class CoreActors {
     }
 
     private void approveMany(Identity holder) {
-        List<RequestedOperation> permits = Stream.generate(group::newKey)
+        List<RequestedOperation> approvals = Stream.generate(group::newKey)
                 .limit(APPROVALS_IN_A_BURST)
-                .map(key -> new RequestedOperation(
-                        CoreCommands.TAG, AuthorityCommands.permit(key).in(newest().number())))
+                .map(key -> approval(AuthorityCommands.request(NamedRequest.payloadOf(new RevokeClient(key)))))
                 .toList();
-        sign(holder, 0, permits);
+        sign(holder, 0, approvals);
+    }
+
+    private RequestedOperation approval(AuthorityCommands.Command command) {
+        return new RequestedOperation(CoreCommands.TAG, command.in(newest().number()));
+    }
+
+    /** Mostly the current key of one of the first clients, and sometimes its first key. */
+    private Identity client() {
+        Identity first = random.pick(group.clients);
+        return onceIn(6) ? first : group.identity(requests.model().keyOf(first.id()));
+    }
+
+    private Identity nameKey() {
+        if (group.named.size() == NAMED_KEYS_MAX) {
+            return random.pick(group.named);
+        }
+        Identity key = onceIn(5) ? anybody() : group.identity(group.newKey());
+        group.named.add(key);
+        return key;
+    }
+
+    /** A holder, a registrar or a client sends requests about clients, and calls a service after each. Some holders approve the open ones. */
+    private void manageClients() {
+        List<ClientId> holders = newest().authority().orElseThrow().keys();
+        Identity sender = onceIn(2)
+                ? group.identity(random.pick(holders))
+                : requests.mostly(permit -> permit.role() != Permit.Role.CLIENT);
+        List<RequestedOperation> operations = new ArrayList<>();
+        for (int i = 1 + random.below(3); i > 0; i--) {
+            RequestedOperation request =
+                    RequestedOperation.of(onceIn(12) ? requests.drop() : requests.draw(sender.id()));
+            operations.add(onceIn(8) ? approval(AuthorityCommands.request(request.payload())) : request);
+            operations.add(new RequestedOperation(Mount.FIRST_TAG, ByteString.EMPTY));
+        }
+        sign(sender, 0, operations);
+        Reply open = executor.read(holders.get(0), CoreCommands.TAG, AuthorityCommands.proposalsAfter(lastApproved));
+        for (Proposal each : Answer.of(open, RecordCodec.of(Proposal.Listing.class))
+                .orThrow()
+                .proposals()) {
+            lastApproved = each.number();
+            if (each.command().request().isPresent()) {
+                List<RequestedOperation> approval =
+                        List.of(approval(each.command().approving(each.number())));
+                holders.stream().limit(5).forEach(holder -> sign(group.identity(holder), 0, approval));
+            }
+        }
     }
 
     /** An instance calls a service. Its numbers repeat, conflict, leave gaps and go back. */
     private void call() {
-        Identity client = onceIn(6) ? anybody() : random.pick(group.clients);
-        long instance = group.clients.contains(client) ? random.below(1 + random.below(INSTANCES)) : 0;
+        boolean isClient = !onceIn(6);
+        Identity client = isClient ? client() : anybody();
+        long instance = isClient ? random.below(1 + random.below(INSTANCES)) : 0;
         List<RequestedOperation> operations = new ArrayList<>();
         for (int i = 1 + random.below(3); i > 0; i--) {
             int bytes = group.hasScarceMemory() ? random.below(2) * 300 : onceIn(6) ? 1 : 0;

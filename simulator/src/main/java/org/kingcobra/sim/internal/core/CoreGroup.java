@@ -54,6 +54,9 @@ final class CoreGroup {
     final CheckedEnvelopes envelopes;
     final List<Identity> clients = new ArrayList<>();
 
+    /** The keys that requests about clients name. */
+    final List<Identity> named = new ArrayList<>();
+
     private final SimKeys signatures;
     private final Map<ClientId, Identity> identities = new TreeMap<>();
 
@@ -75,6 +78,7 @@ final class CoreGroup {
                 PAGE_BYTES,
                 STORED_BYTES);
         newKeys(CLIENTS).forEach(key -> clients.add(identity(key)));
+        named.addAll(clients);
     }
 
     /** In one group of three, a party runs each replica. */
@@ -130,9 +134,10 @@ final class CoreGroup {
     }
 
     /** The answer to a service's command. It repeats the payload, so that results take memory. */
-    static Reply answer(int version, long count, ByteString payload) {
-        return Reply.done(
-                ByteString.copyFromUtf8(count + " in version " + version).concat(payload));
+    static Reply answer(int version, long count, Ordered command) {
+        return Reply.done(ByteString.copyFromUtf8(count + " in version " + version + " for "
+                        + command.client().abbreviated())
+                .concat(command.payload()));
     }
 
     /** Counts its commands. Each version may bring one more collection. */
@@ -151,7 +156,7 @@ final class CoreGroup {
         @Override
         public Reply apply(Ordered command, Context context) {
             count.set(count.get() + 1);
-            return answer(space.version(), count.get(), command.payload());
+            return answer(space.version(), count.get(), command);
         }
     }
 }

@@ -64,7 +64,9 @@ final class CoreRun {
                             .printToString(CoreModel.parse(operation.payload()))
                             .replaceAll("\\s+", " ")
                             .strip()
-                    : "a command of service " + operation.service();
+                    : CoreModel.clientRequestIn(operation)
+                            .map(Object::toString)
+                            .orElse("a command of service " + operation.service());
             return "batch " + sequence + ", operation " + id.number() + " of " + id.client() + ": " + reply.statusName()
                     + " for " + Ascii.truncate(command, SHOWN_CHARACTERS_MAX, "...");
         }
@@ -99,7 +101,8 @@ final class CoreRun {
                 findings);
         this.spent = new SpentEnvelopes(group, this::violate);
         this.copies = new StateCopyChecks(group, this::violate);
-        this.actors = new CoreActors(group, RandomStream.named(scenario.seed(), "core actors"), executor, this::signed);
+        this.actors = new CoreActors(
+                group, RandomStream.named(scenario.seed(), "core actors"), executor, model.permits(), this::signed);
     }
 
     /** Runs the schedule to its end, or to its first violation. Call it once. */
@@ -248,7 +251,7 @@ final class CoreRun {
             return Optional.of(
                     version == 0
                             ? Reply.refused(CoreStatus.UNKNOWN_SERVICE)
-                            : CoreGroup.answer(version, counts.merge(service, 1L, Long::sum), command.payload()));
+                            : CoreGroup.answer(version, counts.merge(service, 1L, Long::sum), command));
         }
 
         @Override

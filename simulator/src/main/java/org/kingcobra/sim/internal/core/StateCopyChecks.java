@@ -85,7 +85,7 @@ final class StateCopyChecks {
         }
     }
 
-    /** A recovered group keeps the time, the versions and the client policy, and executes no old number again. */
+    /** A recovered group keeps the time, the versions and the clients, and executes no old number again. */
     void checkRecovery(BatchExecutor executor, List<Envelope> ordered) throws MalformedStateException {
         Authority kept = executor.configurations().newest().authority().orElseThrow();
         List<String> operator = kept.parties().values().stream().limit(1).toList();
@@ -95,14 +95,17 @@ final class StateCopyChecks {
         BatchExecutor next =
                 group.restored(genesis, executor.handOver(genesis, group.rules, executor.sequence() + 1, 0));
         Configuration last = executor.configurations().newest();
-        boolean keepsPolicy = group.clients.stream()
+        boolean keepsPolicy = group.named.stream()
                 .map(Identity::id)
                 .filter(key -> last.replicaIdOf(key) < 0 && !last.isAuthorityKey(key))
-                .allMatch(key -> next.permits(key) == executor.permits(key));
+                .allMatch(key -> next.permits(key) == executor.permits(key)
+                        && next.requester(key)
+                                .client()
+                                .equals(executor.requester(key).client()));
         if (!keepsPolicy
                 || next.agreedTimeMicros() != executor.agreedTimeMicros()
                 || !versionsOf(next).equals(versionsOf(executor))) {
-            violate.accept(CoreModel.INVARIANT, "a recovered group has another client policy, time or version");
+            violate.accept(CoreModel.INVARIANT, "a recovered group has other clients, or another time or version");
         } else if (!ordered.stream()
                 .allMatch(each -> each.end() - 1 > Limits.operationMax(executor.sequence()) || next.isSpent(each))) {
             violate.accept(EXACTLY_ONCE, "a recovered group can execute an operation of the old one again");

@@ -1,8 +1,6 @@
 package org.kingcobra.sim.internal.group;
 
-import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
-import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -104,7 +102,12 @@ final class GroupIdentities {
                 + SPARE_CLIENT_ENTRIES
                 + 2 * spares
                 + shape.deployment().standbys();
-        rules = rules(shape, entries, own.map(this::keysPerParty).orElse(0));
+        rules = new ExecutionLimits(
+                shape.settings().window(),
+                shape.settings().checkpointInterval(),
+                entries,
+                REMEMBERED_BYTES_MAX,
+                PAGE_BYTES);
     }
 
     /** Each replica has a placeholder until its key is {@linkplain #install installed}. */
@@ -119,25 +122,6 @@ final class GroupIdentities {
         envelopes = new CheckedEnvelopes(
                 new EnvelopeCheck(genesis.groupId(), keys, config.rules().envelopeBytesMax()));
         rules = GroupRecord.executionLimits(config.rules());
-    }
-
-    /** The table of clients is small, so that it fills. But each party's share of it must hold that party's keys. */
-    private static ExecutionLimits rules(SimGroup.Shape shape, int entries, int keysPerParty) {
-        ExecutionLimits rules = new ExecutionLimits(
-                shape.settings().window(),
-                shape.settings().checkpointInterval(),
-                entries,
-                REMEMBERED_BYTES_MAX,
-                PAGE_BYTES);
-        return rules.keysPerPartyMax() < keysPerParty
-                ? rules(shape, keysPerParty * Authority.KEYS_MAX, keysPerParty)
-                : rules;
-    }
-
-    /** The parties share the clients evenly, and one of them also has the operator. */
-    private int keysPerParty(Authority own) {
-        int parties = own.parties().size();
-        return parties == 0 ? 0 : 1 + IntMath.divide(clients.size() - parties - 1, parties, RoundingMode.CEILING);
     }
 
     /** A party runs one voter at most. With fewer parties than replicas, one operator runs them all. */

@@ -15,7 +15,11 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.kingcobra.bft.ClientRequests.PermitClient;
+import org.kingcobra.bft.ClientRequests.RevokeClient;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -166,8 +170,8 @@ final class SimOperator extends OperatorScript {
     private void restrictClients() {
         List<AuthorityCommands.Command> commands = new ArrayList<>();
         for (int number = 0; number < group.clients().size(); number++) {
-            commands.add(
-                    AuthorityCommands.permit(group.identities().client(number).id()));
+            commands.add(AuthorityCommands.request(NamedRequest.payloadOf(PermitClient.signedBy(
+                    group.identities().client(number), group.identities().groupId(), "", Permit.KeyRecovery.NONE))));
         }
         commands.add(AuthorityCommands.serve(ClientPolicy.LISTED));
         once(commands);
@@ -189,8 +193,7 @@ final class SimOperator extends OperatorScript {
     private AuthorityCommands.Command sideCommand(RandomStream verbs) {
         ClientId member = verbs.pick(List.copyOf(newest().members().values())).key();
         return verbs.pick(List.of(
-                AuthorityCommands.permit(member),
-                AuthorityCommands.revoke(group.identities().authority().id()),
+                AuthorityCommands.request(NamedRequest.payloadOf(new RevokeClient(member))),
                 AuthorityCommands.lift(
                         convicted.stream().findFirst().flatMap(newest()::key).orElse(member), "mended"),
                 AuthorityCommands.upgrade(Mount.FIRST_TAG, Mount.FIRST_VERSION + 1),

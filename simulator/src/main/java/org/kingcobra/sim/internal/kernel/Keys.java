@@ -5,6 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
@@ -66,8 +68,14 @@ public interface Keys extends SignatureCheck {
         private final HashMap<ClientId, Long> secrets = new HashMap<>(); // never iterated
         private final RandomStream random;
 
+        /** The holder of a real key may also sign with that, as for its consent to a permit. */
+        private final Set<ClientId> realKeys = new TreeSet<>();
+
+        private final RealKeys realSignatures;
+
         public SimKeys(RandomStream random) {
             this.random = random;
+            this.realSignatures = new RealKeys(random);
         }
 
         @Override
@@ -83,6 +91,7 @@ public interface Keys extends SignatureCheck {
 
         @Override
         public Identity known(Identity real) {
+            realKeys.add(real.id());
             return known(real.id(), random.nextLong());
         }
 
@@ -94,7 +103,8 @@ public interface Keys extends SignatureCheck {
         @Override
         public boolean verify(ClientId signer, ByteString message, ByteString signature) {
             Long secret = secrets.get(signer);
-            return secret != null && signature.equals(signature(secret, condensed(message)));
+            return (secret != null && signature.equals(signature(secret, condensed(message))))
+                    || (realKeys.contains(signer) && realSignatures.verify(signer, message, signature));
         }
 
         /** Most messages are digests already. The length keeps any other message apart from its own digest. */

@@ -14,9 +14,14 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.ClientRequests.DropPermits;
+import org.kingcobra.bft.ClientRequests.RevokeClient;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -100,7 +105,7 @@ public final class CoreModel {
      */
     public CoreModel(Supplier<Membership> keys, ExecutionLimits rules) {
         this.members = new ModelMembers(keys.get(), rules);
-        this.authority = new ModelAuthority(members, rules.keysPerPartyMax());
+        this.authority = new ModelAuthority(members);
         this.evidence = new ModelEvidence(keys, members);
         this.convictions = new ModelConvictions(members);
         this.versions = new ModelVersions(members);
@@ -131,11 +136,24 @@ public final class CoreModel {
         return authority.isSuspended(key);
     }
 
-    /** A suspended party may still govern, with the first operation of an envelope. It permits no client. */
+    /** The model of clients and their keys. The caller must not change it. */
+    public ModelPermits permits() {
+        return members.permits;
+    }
+
+    /** A suspended party may still govern, list and revoke, with the first operation of an envelope. */
     public static boolean survivesSuspension(RequestedOperation operation, int index) {
+        Request<?> request = clientRequestIn(operation).orElse(null);
         return index == 0
-                && operation.service() == CoreCommands.TAG
-                && !parse(operation.payload()).getAuthority().hasPermit();
+                && (operation.service() == CoreCommands.TAG
+                        || request instanceof RevokeClient
+                        || request instanceof DropPermits
+                        || request instanceof Query);
+    }
+
+    /** The operation's request, if it is about clients. */
+    public static Optional<Request<?>> clientRequestIn(RequestedOperation operation) {
+        return operation.service() == NamedRequest.TAG ? ModelPermits.requestIn(operation.payload()) : Optional.empty();
     }
 
     /** Whether the operation passes any client policy: it is a recall, or a replica keeps the group running with it. */
@@ -215,6 +233,21 @@ public final class CoreModel {
         }
     }
 
+    /** Executes or proposes a request about clients. */
+    public Prediction apply(Step step, Request<?> request) {
+        AuthorityCommandProto proposal = AuthorityCommandProto.newBuilder()
+                .setConfiguration(members.newest().number())
+                .setRequest(NamedRequest.payloadOf(request))
+                .build();
+        try {
+            return permits().needsApprovals(step.sender(), request)
+                    ? govern(step, proposal)
+                    : Prediction.done(permits().apply(step.sender(), request, step.sequence()));
+        } catch (CoreRefusal.BrokenRule broken) {
+            return refused(broken.refusal);
+        }
+    }
+
     private @Nullable Prediction predict(Step step, CoreCommandProto command) {
         Configuration current = members.at(step.sequence());
         switch (command.getCommandCase()) {
@@ -255,7 +288,12 @@ public final class CoreModel {
 
     private @Nullable Prediction predictResult(Step step, CoreCommandProto command) {
         return switch (command.getCommandCase()) {
-            case AUTHORITY -> command.getAuthority().hasRequest() ? null : govern(step, command.getAuthority());
+            case AUTHORITY -> {
+                AuthorityCommandProto approval = command.getAuthority();
+                boolean isOfService = approval.hasRequest()
+                        && ModelPermits.requestIn(approval.getRequest()).isEmpty();
+                yield isOfService ? null : govern(step, approval);
+            }
             case ACCUSE ->
                 Prediction.done(Codec.LONG.encode(convictions.convict(step, evidence.judge(command.getAccuse()))));
             case TAKE_OVER -> {
@@ -297,16 +335,23 @@ public final class CoreModel {
             fired.add(CoreRefusal.LATE_APPROVAL);
             return new Prediction(CoreStatus.DONE, outcome, Optional.of(CoreRefusal.LATE_APPROVAL));
         }
-        boolean proposes = command.hasAuthority() || command.hasReconfigure();
-        Prediction done = proposes ? proposed() : Prediction.DONE;
-        long dropped = authority.droppedBy(step.sender(), command).size();
-        if (!authority.approve(step, command, done.result().orElseThrow(), () -> effectOf(step, command))) {
-            return new Prediction(CoreStatus.APPROVAL_RECORDED, Optional.empty(), Optional.empty());
+        return authority
+                .approve(step, command, () -> check(step, command))
+                .map(Prediction::done)
+                .orElse(new Prediction(CoreStatus.APPROVAL_RECORDED, Optional.empty(), Optional.empty()));
+    }
+
+    private Supplier<ByteString> check(Step step, AuthorityCommandProto command) {
+        if (command.hasRequest()) {
+            Request<?> request = ModelPermits.requestIn(command.getRequest()).orElseThrow();
+            return () -> permits().apply(ClientId.AUTHORITY, request, step.sequence());
         }
-        if (command.hasDropPermitsSince()) {
-            return Prediction.done(Codec.LONG.encode(dropped));
-        }
-        return done;
+        Runnable effect = effectOf(step, command);
+        Prediction done = command.hasAuthority() || command.hasReconfigure() ? proposed() : Prediction.DONE;
+        return () -> {
+            effect.run();
+            return done.result().orElseThrow();
+        };
     }
 
     private Runnable effectOf(Step step, AuthorityCommandProto command) {
@@ -316,11 +361,10 @@ public final class CoreModel {
                 ByteString own = step.sender().key();
                 boolean leaves = members.newest().parties().isEmpty()
                         && !command.getAuthority().getKeysList().contains(own);
-                yield both(members.transfer(command), leaves, authority.permit(own));
+                yield both(
+                        members.transfer(command), leaves, () -> permits().keepServing(step.sender(), step.sequence()));
             }
             case CLIENT_POLICY -> authority.serve(command.getClientPolicy());
-            case PERMIT -> authority.permit(command.getPermit());
-            case REVOKE -> authority.revoke(command.getRevoke());
             case UPGRADE -> versions.order(command.getUpgrade(), step.sequence());
             case LIFT -> convictions.lift(step, command.getLift());
             case SUSPEND -> authority.setSuspended(command.getSuspend(), /* suspends= */ true);

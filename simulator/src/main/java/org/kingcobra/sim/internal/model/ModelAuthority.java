@@ -1,11 +1,9 @@
 package org.kingcobra.sim.internal.model;
 
-import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +16,7 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.model.ClientId;
 
-/** The model of the authority's approvals, and of the clients that it permits (docs/explanation/reconfiguration.md). */
+/** The model of the authority's approvals, and of its client policy and suspensions (docs/explanation/reconfiguration.md). */
 final class ModelAuthority {
     private static final int OPEN_PER_KEY_MAX = 64;
     private static final long LIFETIME_MICROS = TimeUnit.DAYS.toMicros(7);
@@ -27,22 +25,9 @@ final class ModelAuthority {
 
     private final ModelMembers members;
     private final List<Approval> open = new ArrayList<>();
-    private final Set<ClientId> listed = new TreeSet<>();
     private ClientPolicyProto policy;
 
-    private final Map<ClientId, String> owners = new TreeMap<>();
-    private final Set<ClientId> revoked = new TreeSet<>();
-    private final int keysPerPartyMax;
-    private final List<String> admissions = new ArrayList<>();
-
-    private record Issue(ClientId issuer, long batch) {}
-
-    private final Map<ClientId, Issue> issues = new TreeMap<>();
-    private final Set<ClientId> dropped = new TreeSet<>();
     private final Set<String> suspended = new TreeSet<>();
-
-    /** The party that has permitted each key last. A ban does not change it. */
-    private final Map<ClientId, String> payers = new TreeMap<>();
 
     private long lastProposal;
 
@@ -50,8 +35,7 @@ final class ModelAuthority {
 
     private final Map<Long, Executed> executed = new TreeMap<>();
 
-    ModelAuthority(ModelMembers members, int keysPerPartyMax) {
-        this.keysPerPartyMax = keysPerPartyMax;
+    ModelAuthority(ModelMembers members) {
         this.members = members;
         this.policy = ClientPolicyProto.newBuilder()
                 .setRestricted(!members.newest().parties().isEmpty())
@@ -66,75 +50,13 @@ final class ModelAuthority {
     }
 
     String partyOf(ClientId key) {
-        Map<ClientId, String> parties = members.newest().parties();
-        boolean isClient = parties.containsValue(owners.get(key))
-                && !revoked.contains(key)
-                && !members.isMember(key)
-                && !members.wasOfAParty(key);
-        return (isClient ? owners : parties).getOrDefault(key, "");
-    }
-
-    /** The clients whose permits a command would take back. */
-    List<ClientId> droppedBy(ClientId sender, AuthorityCommandProto command) {
-        return owners.keySet().stream()
-                .filter(key -> command.hasDropPermitsSince() && partyOf(sender).equals(owners.get(key)))
-                .filter(key -> !dropped.contains(key)
-                        && !holdsAuthority(requireNonNull(issues.get(key)).issuer())
-                        && requireNonNull(issues.get(key)).batch() >= command.getDropPermitsSince())
-                .toList();
-    }
-
-    /** Returns whether the command is a party's edit of its own clients, which needs no approval. */
-    private boolean editsOwn(ClientId sender, AuthorityCommandProto command, long sequence) {
-        String party = members.newest().parties().get(sender);
-        if (party != null && command.hasDropPermitsSince()) {
-            for (ClientId key : droppedBy(sender, command)) {
-                revoked.add(key);
-                dropped.add(key);
-                admissions.remove(party);
-            }
-            return true;
-        }
-        if (party == null || clientOf(command).size() != ClientId.BYTES) {
-            return false;
-        }
-        ClientId client = new ClientId(clientOf(command));
-        require(
-                !command.hasPermit()
-                        || (owners.getOrDefault(client, party).equals(party)
-                                && !listed.contains(client)
-                                && !client.isKeyless()
-                                && !members.wasReplica(client)
-                                && !members.wasOfTheAuthority(client)),
-                CoreRefusal.PERMIT_OF_ANOTHERS_KEY);
-        if (command.hasPermit() && (!party.equals(owners.get(client)) || dropped.contains(client))) {
-            require(Collections.frequency(admissions, party) < keysPerPartyMax, CoreRefusal.PERMIT_BEYOND_THE_QUOTA);
-            owners.put(client, party);
-            payers.put(client, party);
-            admissions.add(party);
-        }
-        if (!party.equals(owners.get(client))) {
-            return false;
-        }
-        if (command.hasPermit()) {
-            revoked.remove(client);
-            dropped.remove(client);
-            issues.put(client, new Issue(sender, sequence));
-        } else {
-            revoked.add(client);
-        }
-        return true;
+        return members.permits.partyOfSigner(key).orElse("");
     }
 
     boolean serves(ClientId key) {
-        if (isSuspended(key)) {
-            return holdsAuthority(key) || listed.contains(key) || members.isMember(key);
-        }
-        return !policy.getRestricted()
-                || listed.contains(key)
-                || !partyOf(key).isEmpty()
-                || holdsAuthority(key)
-                || members.isMember(key);
+        return holdsAuthority(key)
+                || members.isMember(key)
+                || (members.permits.admits(key, policy.getRestricted()) && !isSuspended(key));
     }
 
     /** The result of the executed proposal that a late approval names. */
@@ -151,53 +73,55 @@ final class ModelAuthority {
     }
 
     /**
-     * Counts an approval, and returns whether it was the last that the command needed.
+     * Counts an approval, and returns the command's result if it was the last one. A request outlasts a configuration, and
+     * joins a proposal only by number.
      *
-     * @param check refuses the command, or returns its effect
+     * @param check refuses the command, or returns its effect. The effect of a request may still refuse it
      */
-    boolean approve(CoreModel.Step step, AuthorityCommandProto sent, ByteString result, Supplier<Runnable> check) {
+    Optional<ByteString> approve(
+            CoreModel.Step step, AuthorityCommandProto sent, Supplier<Supplier<ByteString>> check) {
         ClientId key = step.sender();
-        AuthorityCommandProto command = sent.toBuilder().clearProposal().build();
+        AuthorityCommandProto command = sent.hasRequest()
+                ? decisionOf(sent)
+                : sent.toBuilder().clearProposal().build();
         long number = members.newest().number();
         require(holdsAuthority(key), CoreRefusal.APPROVAL_WITHOUT_AUTHORITY);
-        require(command.getConfiguration() == number, CoreRefusal.APPROVAL_FOR_ANOTHER_CONFIGURATION);
-        if (editsOwn(key, command, step.sequence())) {
-            return true;
-        }
-        open.removeIf(each ->
-                each.command.getConfiguration() != number || step.nowMicros() - each.atMicros >= LIFETIME_MICROS);
+        require(sent.getConfiguration() == number, CoreRefusal.APPROVAL_FOR_ANOTHER_CONFIGURATION);
+        open.removeIf(each -> step.nowMicros() - each.atMicros >= LIFETIME_MICROS
+                || (each.command.hasRequest() ? !holdsAuthority(each.key) : each.command.getConfiguration() != number));
         if (command.hasRetract()) {
             open.removeIf(each -> each.key.equals(key));
-            return true;
+            return Optional.of(ByteString.EMPTY);
         }
         long proposal = open.stream()
                 .filter(each -> each.command.equals(command))
                 .mapToLong(Approval::proposal)
+                .filter(each -> !command.hasRequest() || each == sent.getProposal())
                 .findFirst()
                 .orElse(0);
         require(sent.getProposal() == 0 || sent.getProposal() == proposal, CoreRefusal.APPROVAL_OF_ANOTHER_PROPOSAL);
-        Runnable effect = check.get();
+        Supplier<ByteString> effect = check.get();
         long others = open.stream()
-                .filter(each -> !each.key.equals(key) && each.command.equals(command))
+                .filter(each -> !each.key.equals(key) && each.proposal == proposal)
                 .count();
         if (others + 1 >= members.newest().authority().orElseThrow().threshold() && hasOwnersApprovals(key, command)) {
-            effect.run();
-            open.clear();
+            ByteString result = effect.get();
+            open.removeIf(each -> command.hasRequest() ? each.proposal == proposal : !each.command.hasRequest());
             if (command.hasErase()) {
                 executed.clear();
             }
             if (proposal != 0) {
                 executed.put(proposal, new Executed(decisionOf(sent), result));
             }
-            return true;
+            return Optional.of(result);
         }
         long own = open.stream()
-                .filter(each -> each.key.equals(key) && !each.command.equals(command))
+                .filter(each -> each.key.equals(key) && each.proposal != proposal)
                 .count();
         require(own < OPEN_PER_KEY_MAX, CoreRefusal.TOO_MANY_OPEN_APPROVALS);
-        open.removeIf(each -> each.key.equals(key) && each.command.equals(command));
+        open.removeIf(each -> each.key.equals(key) && each.proposal == proposal);
         open.add(new Approval(proposal == 0 ? ++lastProposal : proposal, key, command, step.nowMicros()));
-        return false;
+        return Optional.empty();
     }
 
     /** A party must approve a new replica or key in its name, unless the command declares its key lost. */
@@ -211,11 +135,6 @@ final class ModelAuthority {
         missing.remove(partyOf(sender));
         open.stream().filter(each -> each.command.equals(command)).forEach(each -> missing.remove(partyOf(each.key)));
         return missing.isEmpty();
-    }
-
-    /** The client that a command puts on the list or takes off it; empty for other commands. */
-    private static ByteString clientOf(AuthorityCommandProto command) {
-        return command.getPermit().concat(command.getRevoke());
     }
 
     Runnable serve(ClientPolicyProto wanted) {
@@ -233,32 +152,12 @@ final class ModelAuthority {
                                 .holder(members.newest().replicaIdOf(key))
                                 .orElseThrow()
                                 .party()
-                        : members.allParties().getOrDefault(key, payers.getOrDefault(key, "")));
+                        : members.permits.ownerOf(key).orElse(""));
     }
 
     Runnable setSuspended(String party, boolean suspends) {
         require(members.allParties().containsValue(party), CoreRefusal.SUSPENSION_OF_NO_PARTY);
         require(suspends != suspended.contains(party), CoreRefusal.SUSPENSION_UNCHANGED);
         return suspends ? () -> suspended.add(party) : () -> suspended.remove(party);
-    }
-
-    Runnable permit(ByteString key) {
-        require(key.size() == ClientId.BYTES, CoreRefusal.PERMIT_WITHOUT_A_KEY);
-        return () -> listed.add(new ClientId(key));
-    }
-
-    Runnable revoke(ByteString key) {
-        require(key.size() == ClientId.BYTES, CoreRefusal.PERMIT_WITHOUT_A_KEY);
-        if (owners.containsKey(new ClientId(key))) {
-            return () -> {
-                if (dropped.remove(new ClientId(key))) {
-                    admissions.add(requireNonNull(owners.get(new ClientId(key))));
-                }
-                owners.put(new ClientId(key), "");
-                listed.remove(new ClientId(key));
-            };
-        }
-        require(listed.contains(new ClientId(key)), CoreRefusal.REVOKED_CLIENT_IS_NOT_LISTED);
-        return () -> listed.remove(new ClientId(key));
     }
 }

@@ -48,6 +48,8 @@ final class ModelMembers {
         }
     }
 
+    final ModelPermits permits;
+
     private final Membership keys;
     private final ExecutionLimits rules;
     private final List<Configuration> chain = new ArrayList<>();
@@ -65,6 +67,7 @@ final class ModelMembers {
         this.keys = keys;
         this.rules = rules;
         chain.add(keys.chain().numbered(0).orElseThrow());
+        permits = new ModelPermits(keys.group(), newest(), keys.signatures(), undo -> {});
         newest().members().values().forEach(member -> nonces.put(member.key(), ByteString.EMPTY));
     }
 
@@ -187,6 +190,10 @@ final class ModelMembers {
 
     /** Checks the authority's change of a replica, and returns its effect. */
     Runnable reconfigure(ReconfigureProto change) {
+        ByteString key = change.getKey();
+        require(
+                key.size() != ClientId.BYTES || permits.find(new ClientId(key)).isEmpty(),
+                CoreRefusal.KEY_IS_A_CLIENTS);
         requireNoProposal();
         Optional<Member> changed = changed(change);
         Configuration next = next(members -> {
@@ -239,7 +246,7 @@ final class ModelMembers {
         return key;
     }
 
-    boolean wasOfTheAuthority(ClientId key) {
+    private boolean wasOfTheAuthority(ClientId key) {
         return chain.stream()
                 .anyMatch(each -> each.authority().orElseThrow().keys().contains(key));
     }
@@ -291,11 +298,9 @@ final class ModelMembers {
                                         newest().authority().orElseThrow()))
                         : newest().parties().isEmpty(),
                 CoreRefusal.AUTHORITY_HIDES_THE_DIFFERENCE);
-        parties.forEach((key, party) -> require(
-                chain.stream()
-                        .allMatch(
-                                each -> each.parties().getOrDefault(key, party).equals(party)),
-                CoreRefusal.PARTY_WITH_ANOTHERS_KEY));
+        require(
+                holders.stream().allMatch(key -> permits.mayGovern(key, parties.getOrDefault(key, ""))),
+                CoreRefusal.PARTY_WITH_ANOTHERS_KEY);
         require(
                 command.getLostKeyOf().isEmpty()
                         || partiesWithAnotherKeyIn(successor).contains(command.getLostKeyOf()),
@@ -336,7 +341,10 @@ final class ModelMembers {
     private Runnable propose(Proposal wanted, boolean mayLowerF) {
         Configuration next = wanted.next;
         require(mayLowerF || faultsOf(next) >= faultsOf(newest()), CoreRefusal.CHANGE_LOWERS_F);
-        return () -> proposal = Optional.of(wanted);
+        return () -> {
+            proposal = Optional.of(wanted);
+            permits.reserve(next);
+        };
     }
 
     /** The proposal, if it waits for this key. */
@@ -371,6 +379,7 @@ final class ModelMembers {
                 .limit(faultsOf(next))
                 .toList();
         chain.add(next);
+        permits.follow(keys.group(), next);
         proposal = Optional.empty();
         change(sequence);
         configurationBegins = changeBegins;
@@ -406,9 +415,5 @@ final class ModelMembers {
         Map<ClientId, String> all = new TreeMap<>();
         chain.forEach(each -> all.putAll(each.parties()));
         return all;
-    }
-
-    boolean wasOfAParty(ClientId key) {
-        return chain.stream().anyMatch(each -> each.parties().containsKey(key));
     }
 }

@@ -1,16 +1,23 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
 
 import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.kingcobra.bft.ClientRequests.ReplaceKey;
+import org.kingcobra.bft.ClientRequests.RevokeClient;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
@@ -22,6 +29,7 @@ import org.kingcobra.court.CourtRules;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.Buy;
@@ -39,7 +47,6 @@ import org.kingcobra.sim.random.RandomStream;
  */
 final class Commerce {
     static final Identity ARBITER = ServiceHarness.identity("arbiter");
-    static final int KEYS_PER_PARTY = 4;
 
     /** A few dozen commands fill a quota of this capacity. */
     private static final long LEDGER_BYTES = 256 << 10;
@@ -56,6 +63,7 @@ final class Commerce {
     private final RandomStream random;
 
     private final List<Identity> traders = new ArrayList<>();
+    private final Map<String, Identity> firstPartyKeys = new TreeMap<>();
     private final Identity bystander;
     private final Identity shop;
     private final LedgerFillingAttack fillingAttack;
@@ -79,9 +87,10 @@ final class Commerce {
         shop = permit(honest.get(1), testedGroup.newKey());
         Stream.of(hostile, hostile, hostile, honest.get(1), honest.get(2), honest.get(2))
                 .forEach(party -> traders.add(permit(party, testedGroup.newKey())));
-        fillingAttack = new LedgerFillingAttack(merchants, testedGroup.newKey(), random);
-        testedGroup.permit(hostile, fillingAttack.key()).orThrow();
+        fillingAttack = new LedgerFillingAttack(merchants, testedGroup.newKey());
+        testedGroup.permit(hostile, List.of(fillingAttack.key()));
         sales = new TradeGenerator(merchants, traders, random);
+        followParties();
         open();
     }
 
@@ -97,7 +106,7 @@ final class Commerce {
     }
 
     private Identity permit(String party, Identity key) {
-        testedGroup.permit(party, key).orThrow();
+        testedGroup.permit(party, List.of(key));
         oracle.balances.parties.put(key.id(), party);
         return key;
     }
@@ -129,16 +138,28 @@ final class Commerce {
         }
     }
 
+    /** A party's coins stay under its first key. */
+    private void followParties() {
+        testedGroup.partyKeys().forEach((party, key) -> {
+            ClientId id = firstPartyKeys.computeIfAbsent(party, unused -> key).id();
+            oracle.balances.parties.put(id, party);
+            oracle.follow(id, key);
+        });
+    }
+
     void step() {
-        testedGroup.partyKeys().forEach((party, key) -> oracle.balances.parties.put(key.id(), party));
+        followParties();
         Identity trader = random.pick(traders);
-        switch (random.below(40)) {
+        switch (random.below(44)) {
             case 0 -> merchants.govern(new MintAmount(1L + random.below(300), anyKey()));
             case 1, 2 -> merchants.send(trader, new Money.Pay(anyKey(), random.below(60)));
             case 3, 4 -> merchants.send(bystander, new Money.Pay(anyKey(), random.below(100)));
-            case 5 -> collect(anyKey());
+            case 5 -> replaceKey(trader);
             case 6 -> revokeForAWhile(trader);
             case 7 -> changeCourtRule();
+            case 8 -> merchants.send(anyParty(), new Money.Pay(anyKey(), random.below(30)));
+            case 9 -> merchants.send(trader, new Money.Pay(unknownKey(trader), 1));
+            case 10, 11 -> readAccount(random.pick(List.of(trader, anyParty())), anyKey());
             default -> sales.step();
         }
     }
@@ -160,25 +181,55 @@ final class Commerce {
                         .toList());
     }
 
-    private void revokeForAWhile(Identity client) {
-        String party = oracle.balances.partyOf(client.id());
-        if (testedGroup.partyKeys().containsKey(party)) {
-            testedGroup.callAs(party, AuthorityCommands.revoke(client.id()));
-            sales.step();
-            collect(client.id());
-            testedGroup.permit(party, client);
-            merchants.send(bystander, new Money.Pay(client.id(), 150));
+    private Identity anyParty() {
+        return random.pick(List.copyOf(firstPartyKeys.values()));
+    }
+
+    private ClientId unknownKey(Identity payer) {
+        Identity current = oracle.keyOf(payer);
+        return (current.equals(payer) || random.below(2) == 0 ? testedGroup.newKey() : current).id();
+    }
+
+    /** The client keeps its coins, offers, orders and cases, and its old key cannot spend. */
+    private void replaceKey(Identity client) {
+        Identity party = testedGroup.partyKeys().get(oracle.balances.partyOf(client.id()));
+        if (party != null) {
+            Identity old = oracle.keyOf(client);
+            Identity next = testedGroup.newKey();
+            ReplaceKey replace = oracle.announce(ReplaceKey.signedBy(next, testedGroup.groupId(), client.id()), next);
+            boolean isOwn = random.below(2) == 0 && testedGroup.state().permits(old.id());
+            testedGroup.send(isOwn ? old : party, List.of(RequestedOperation.of(replace)));
+            Reply theft = testedGroup.call(old, RequestedOperation.of(new Money.Pay(shop.id(), 1)));
+            InvariantViolationException.unless(
+                    theft.is(CoreStatus.CLIENT_NOT_PERMITTED), CORRECT_REPLIES, "a replaced key gets %s", theft);
         }
     }
 
-    /** Any party tries first, and then the one with the right. */
-    private void collect(ClientId key) {
-        merchants.send(random.pick(List.copyOf(testedGroup.partyKeys().values())), new Money.Collect(key));
-        Identity heir = testedGroup.partyKeys().get(oracle.balances.partyOf(key));
-        if (heir == null) {
-            merchants.govern(new Money.Collect(key));
-        } else {
-            merchants.send(heir, new Money.Collect(key));
+    /** Only its holder and the holder's party see an account. */
+    private void readAccount(Identity reader, ClientId holder) {
+        ClientId key = oracle.keyOf(reader).id();
+        if (testedGroup.state().permits(key)) {
+            Reply reply =
+                    testedGroup.state().read(key, NamedRequest.TAG, NamedRequest.payloadOf(new HoldingsOf(holder)));
+            boolean may =
+                    reader.id().equals(holder) || reader.equals(firstPartyKeys.get(oracle.balances.partyOf(holder)));
+            InvariantViolationException.unless(
+                    may ? reply.isDone() : reply.is(CoreStatus.NOT_A_READER),
+                    CORRECT_REPLIES,
+                    "%s gets %s for the account of %s",
+                    reader.id(),
+                    reply.statusName(),
+                    holder);
+        }
+    }
+
+    private void revokeForAWhile(Identity client) {
+        String party = oracle.balances.partyOf(client.id());
+        if (testedGroup.partyKeys().containsKey(party)) {
+            testedGroup.callAs(party, new RevokeClient(client.id()));
+            sales.step();
+            testedGroup.permit(party, List.of(oracle.keyOf(client)));
+            merchants.send(bystander, new Money.Pay(client.id(), 150));
         }
     }
 
@@ -216,13 +267,7 @@ final class Commerce {
         merchants.demand(bystander, new AcceptGoods(id));
     }
 
-    /** No money may be stuck with a rotated key or an expelled party. */
     void close() {
-        for (ClientId key : List.copyOf(oracle.balances.parties.keySet())) {
-            if (!key.equals(ClientId.AUTHORITY) && ModelBalances.isRevoked(key, testedGroup.state())) {
-                collect(key);
-            }
-        }
         serveBystander();
         oracle.audit(testedGroup);
     }

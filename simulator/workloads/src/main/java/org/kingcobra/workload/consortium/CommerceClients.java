@@ -16,7 +16,9 @@ import org.kingcobra.court.Court;
 
 /** Sends the requests of the ledger, the market and the court, after it has announced each to the oracle. */
 record CommerceClients(GroupUnderTest testedGroup, CommerceOracle oracle) {
-    <R> Answer<R> send(Identity key, Request<R> request) {
+    /** @param client its first key. Its current one signs */
+    <R> Answer<R> send(Identity client, Request<R> request) {
+        Identity key = oracle.keyOf(client);
         return NamedRequest.answer(
                 request, call(key, NamedRequest.TAG, oracle.announce(NamedRequest.payloadOf(request), request)));
     }

@@ -13,7 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.kingcobra.bft.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -22,6 +24,7 @@ import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.Services;
@@ -89,6 +92,9 @@ final class CommerceOracle {
     private final ModelJournal.Cell<Long> agreedMicros;
     private final SimReport.Marks marks;
     private final Map<ByteString, Object> sent = new LinkedHashMap<>();
+    private final Map<ClientId, ClientId> clientsByKey = new TreeMap<>();
+    private final Map<ClientId, Identity> keysByClient = new TreeMap<>();
+    private final Map<ByteString, Runnable> newKeys = new LinkedHashMap<>();
 
     /** The settlements whose events must follow in this batch. */
     private final List<TradeSettled> settled = new ArrayList<>();
@@ -112,6 +118,22 @@ final class CommerceOracle {
         return payload;
     }
 
+    /** The key signs for the client from now on, unless a recovery takes that back. */
+    void follow(ClientId client, Identity key) {
+        clientsByKey.put(key.id(), client);
+        journal.put(keysByClient, client, key);
+    }
+
+    Identity keyOf(Identity client) {
+        return keysByClient.getOrDefault(client.id(), client);
+    }
+
+    /** Notes a replacement before it is sent. */
+    ReplaceKey announce(ReplaceKey request, Identity newKey) {
+        newKeys.put(NamedRequest.payloadOf(request), () -> follow(request.client(), newKey));
+        return request;
+    }
+
     void expectFullQuota(String party) {
         flooder = Optional.of(party);
     }
@@ -130,6 +152,9 @@ final class CommerceOracle {
 
     /** Follows any operation of the newest batch. Other models judge permits, approvals and quotas. */
     void executed(ClientId sender, RequestedOperation operation, Reply reply, BatchExecutor state) {
+        if (reply.isDone()) {
+            newKeys.getOrDefault(operation.payload(), () -> {}).run();
+        }
         boolean isGoverned = operation.service() == AuthorityCommands.TAG;
         Object request = sent.get(
                 isGoverned ? CoreModel.parse(operation.payload()).getAuthority().getRequest() : operation.payload());
@@ -137,7 +162,7 @@ final class CommerceOracle {
             return;
         }
         hasChanged = true;
-        ClientId client = isGoverned ? ClientId.AUTHORITY : sender;
+        ClientId client = isGoverned ? ClientId.AUTHORITY : clientsByKey.getOrDefault(sender, sender);
         Reply expected = journal.atomically(() -> {
             if (!reply.isDone() && (!balances.parties.containsKey(client) || request instanceof Mint)) {
                 return reply;
@@ -164,8 +189,6 @@ final class CommerceOracle {
             balances.mint(mint, state);
         } else if (request instanceof Money.Pay pay && balances.parties.containsKey(client)) {
             balances.pay(client, pay, state);
-        } else if (request instanceof Money.Collect collect) {
-            balances.collect(client, collect.formerKey(), state);
         } else if (request instanceof Join join) {
             balances.join(client, join);
         } else if (request instanceof ChangeSetting change && !change.name().equals("responseSeconds")) {

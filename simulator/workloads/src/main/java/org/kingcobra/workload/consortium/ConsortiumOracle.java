@@ -36,6 +36,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
@@ -46,6 +47,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.ReadEvents;
@@ -56,6 +58,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -92,6 +95,7 @@ final class ConsortiumOracle {
     /** One piece of due work that the executor has run. */
     private record DueRun(String owner, long dueMicros) {}
 
+    final PortalRequests portals = new PortalRequests();
     final PartyModel parties;
     final FactoringModel model;
     final CommerceOracle commerce;
@@ -231,6 +235,22 @@ final class ConsortiumOracle {
         checkWork(state.readSteps(), model.leastSteps() - stepsBefore);
     }
 
+    /** A fast read through a portal must give the user's own answer, and none to another key. */
+    void checkPortalRead(BatchExecutor state, ClientId portal, Identity user, RequestedOperation query) {
+        ByteString signed =
+                new UserRequest.Signer(state.configurations().groupId(), portal, user, nowMicros).query(query);
+        boolean isServed = parties.serves(user.id()) && !state.isSuspended(user.id()) && !state.isSuspended(portal);
+        Reply actual = state.read(portal, UserRequest.TAG, signed);
+        InvariantViolationException.unless(
+                (isServed
+                                ? actual.equals(state.read(user.id(), query.service(), query.payload()))
+                                : actual.is(CoreStatus.CLIENT_NOT_PERMITTED))
+                        && state.read(UserRequest.TAG, signed).is(CoreStatus.CLIENT_NOT_PERMITTED),
+                CORRECT_REPLIES,
+                "a portal reads %s for a user, or another key can use that signature",
+                actual.statusName());
+    }
+
     /** Compares the drafts and timers that a tool lists from a state with the newest batch. */
     void checkListing(BatchExecutor state) {
         Service service = requireNonNull(state.activeServices().get(Factoring.NAME));
@@ -268,7 +288,7 @@ final class ConsortiumOracle {
 
     /** Compares whether a subscriber would get the events of a topic. */
     void checkSubscriber(BatchExecutor state, ClientId reader, String topic) {
-        boolean may = ModelEvents.mayRead(parties.requester(reader), topic, version);
+        boolean may = ModelEvents.mayRead(Requester.of(reader, parties.permits.partyOfSigner(reader)), topic, version);
         InvariantViolationException.unless(
                 state.mayRead(reader, topic) == may,
                 CORRECT_REPLIES,
@@ -331,12 +351,7 @@ final class ConsortiumOracle {
         return switch (core.getAuthority().getCommandCase()) {
             case AUTHORITY, RECONFIGURE, FREE_STORAGE ->
                 given.is(CoreStatus.RECONFIGURATION_REFUSED) || given.is(CoreStatus.RECONFIGURATION_UNDER_WAY);
-            default ->
-                core.hasAccuse()
-                        || core.hasMembershipStatus()
-                        || core.hasErasure()
-                        || core.hasPermitsAfter()
-                        || core.hasPartyUsage();
+            default -> core.hasAccuse() || core.hasMembershipStatus() || core.hasErasure() || core.hasPartyUsage();
         };
     }
 
@@ -547,7 +562,6 @@ final class ConsortiumOracle {
 
         /** @param given ends before the first operation that is AHEAD */
         private void judgeClient(Envelope envelope, List<Reply> given) {
-            boolean isPermitted = parties.requester(envelope.client()).party().isPresent();
             long least = -model.leastSteps();
             for (int i = 0; i < given.size(); i++) {
                 RequestedOperation operation = envelope.operations().get(i);
@@ -562,15 +576,16 @@ final class ConsortiumOracle {
                     continue;
                 }
                 journal.put(replies, call.cause(), given.get(i));
-                if (parties.suspends(envelope.client(), operation, i)) {
+                if (!parties.serves(envelope.client()) || parties.suspends(envelope.client(), operation, i)) {
                     compare(Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED), given.get(i), operation, call);
-                } else if (isPermitted
-                        && nowMicros > envelope.deadlineMicros()
+                } else if (nowMicros > envelope.deadlineMicros()
                         && (operation.service() != CoreCommands.TAG
                                 || CoreModel.parse(operation.payload()).hasAuthority())) {
                     compare(Reply.refused(CoreStatus.DEADLINE_EXCEEDED), given.get(i), operation, call);
                     record(envelope, i, given.get(i));
-                } else if (isPermitted) {
+                } else if (operation.service() == UserRequest.TAG) {
+                    judgeUser(envelope, i, given.get(i));
+                } else {
                     Reply actual = given.get(i);
                     compare(journal.atomically(() -> expect(operation, call, actual)), actual, operation, call);
                     least += given.get(i).effective() ? 0 : EnvelopeWork.REFUSAL_STEPS;
@@ -579,11 +594,30 @@ final class ConsortiumOracle {
                             ? Math.min(operation.payload().size(), 1 << 16) - 1
                             : 0;
                     record(envelope, i, given.get(i));
-                } else {
-                    compare(Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED), given.get(i), operation, call);
                 }
             }
             judgeWork(envelope, least + model.leastSteps(), given.size());
+        }
+
+        private void judgeUser(Envelope envelope, int index, Reply actual) {
+            RequestedOperation carrier = envelope.operations().get(index);
+            PortalRequests.Signed signed = portals.of(carrier);
+            ModelCall call = callOf(signed.id(), /* hasQuota= */ true);
+            Optional<CoreStatus> refusal =
+                    portals.refusal(ConsortiumOracle.this, envelope.client(), carrier, nowMicros, actual);
+            if (refusal.isPresent()) {
+                compare(Reply.refused(refusal.get()), actual, signed.command(), call);
+                record(envelope, index, actual);
+            } else {
+                journal.put(replies, signed.id(), actual);
+                compare(
+                        journal.atomically(() -> expect(signed.command(), call, actual)),
+                        actual,
+                        signed.command(),
+                        call);
+                calls.add(new HistoryReplay.Call(
+                        signed.id(), parties.requester(signed.id().client()), nowMicros, signed.command(), actual));
+            }
         }
 
         /** The last command of a share may overdraw it by its answer, and the workload sends a large answer only alone. */
@@ -620,6 +654,9 @@ final class ConsortiumOracle {
 
         /** An upper bound on the work of an operation. Indexing a costly invoice twice takes half of a share. */
         private long mostSteps(Envelope envelope, int index) {
+            if (envelope.operations().get(index).service() == UserRequest.TAG) {
+                return EnvelopeWork.CLIENT_STEPS_MAX;
+            }
             int mark = journal.mark();
             long before = model.leastSteps();
             ModelCall call = callOf(envelope.operationId(index), /* hasQuota= */ true);

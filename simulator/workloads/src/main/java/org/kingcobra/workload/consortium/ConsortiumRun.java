@@ -20,18 +20,22 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.ClientRequests.AssignRole;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.log.FirstBoot;
-import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.random.RandomStream;
@@ -52,8 +56,9 @@ import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 final class ConsortiumRun implements AutoCloseable {
     private static final List<String> FOUNDERS = List.of("acme", "bolt", "cedar", "delta", "fir", "gale", "heath");
     private static final String NEWCOMER = "ember";
-    private static final int BASE_KEYS = 6;
+    private static final int CLIENTS_MAX = 160;
     private static final int RECOVERIES_MAX = 2;
+    private static final int READS_DURING_REPAIR = 8;
     private static final int RETENTION_CHECKPOINTS_MAX = 12;
 
     /** Few changes of the parties take more batches. */
@@ -65,6 +70,7 @@ final class ConsortiumRun implements AutoCloseable {
         SECOND_UPGRADE(50),
         KEY_ROTATION(45),
         SECOND_KEY_ROTATION(20),
+        KEY_REPLACEMENT(70),
         SECOND_VOTE(15),
         SWAPPED_CARD(30),
         CONVICTION(25),
@@ -77,6 +83,7 @@ final class ConsortiumRun implements AutoCloseable {
         BACKUP(15),
         CRASH(25),
         LOST_DISK(25),
+        LOST_PAGES(25),
         PARTITION(30),
         UNWRITABLE_HISTORY(20),
         RELAY(50);
@@ -107,7 +114,7 @@ final class ConsortiumRun implements AutoCloseable {
     private final Map<ClientId, String> convicted = new TreeMap<>();
 
     private final int rounds;
-    private final int keysPerParty;
+    private final boolean hasSiege;
     private Optional<Commerce> commerce = Optional.empty();
     private GroupDriver group;
     private int release = 1;
@@ -122,9 +129,7 @@ final class ConsortiumRun implements AutoCloseable {
         List<String> names = FOUNDERS.subList(0, parties);
         adversary = new Adversary(scenario, names, RandomStream.named(seed, "hostile"));
         boolean hasCommerce = RandomStream.named(seed, CommerceWorkload.NAME).below(4) == 0;
-        keysPerParty = BASE_KEYS
-                + (hasCommerce ? Commerce.KEYS_PER_PARTY : 0)
-                + (random.below(12) == 0 ? 2 * ResourceExhaustionAttack.KEYS : 0);
+        hasSiege = random.below(12) == 0;
         Map<String, Identity> founders = Maps.toMap(names, cards.keys::identity);
         GroupConfig config = cards.signAll(founders, GroupDriver.BOOTSTRAPPED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
@@ -138,12 +143,12 @@ final class ConsortiumRun implements AutoCloseable {
         group = new GroupDriver(config, adversary, cards, oracle, random);
     }
 
-    /** Pages are small, so that maps split and histories have many files. Each party may permit six keys. */
+    /** Pages are small, so that maps split and histories have many files. */
     private GroupConfig.Rules drawRules() {
         return new GroupConfig.Rules(
                 1 + random.below(4),
                 random.pick(List.of(8, 12, 20)),
-                keysPerParty * Authority.KEYS_MAX,
+                CLIENTS_MAX + (hasSiege ? 2 * ResourceExhaustionAttack.KEYS : 0),
                 8 << 20,
                 random.pick(List.of(512, 1_024, 1_024, 2_048)),
                 16,
@@ -184,7 +189,7 @@ final class ConsortiumRun implements AutoCloseable {
         if (random.below(5) == 0) {
             shortenHistory(random.pick(group.machines));
         }
-        if (keysPerParty > ResourceExhaustionAttack.KEYS) {
+        if (hasSiege) {
             besiege(group.voters().stream()
                     .filter(group.forger::runs)
                     .findFirst()
@@ -206,6 +211,7 @@ final class ConsortiumRun implements AutoCloseable {
         switch (milestone) {
             case UPGRADE, SECOND_UPGRADE -> upgrade();
             case KEY_ROTATION, SECOND_KEY_ROTATION -> rotateKeys();
+            case KEY_REPLACEMENT -> replaceKey();
             case SECOND_VOTE -> {
                 histories().awaitComplete();
                 changes().seekSecondVote(random.pick(group.voters()).party);
@@ -221,6 +227,7 @@ final class ConsortiumRun implements AutoCloseable {
             case BACKUP -> new BackupChecks(group).takeBackup(business.operator(group));
             case CRASH -> outage(random.pick(List.of(DiskOutcome.KILLED, DiskOutcome.SYNCED_PREFIX, DiskOutcome.TORN)));
             case LOST_DISK -> outage(DiskOutcome.LOST_DIRECTORY);
+            case LOST_PAGES -> losePages();
             case PARTITION -> partition();
             case UNWRITABLE_HISTORY -> unmountHistory();
             case RELAY -> IntStream.range(0, 3).forEach(unused -> business.relay(group));
@@ -267,13 +274,7 @@ final class ConsortiumRun implements AutoCloseable {
                     BOUNDED_RESOURCES,
                     "the retention keeps batch %s",
                     machine.history.firstBatch());
-            long next = oracle.reference().sequence()
-                    + group.initialConfig().rules().checkpointInterval();
-            group.await(
-                    "a later checkpoint",
-                    () -> oracle.reference().sequence() > next,
-                    () -> group.advanceClocks(100_000));
-            histories.awaitComplete();
+            awaitCheckpoint();
         }
         machine.history.setRetention(ReplicaOptions.DEFAULT);
         restart(machine, release);
@@ -282,6 +283,14 @@ final class ConsortiumRun implements AutoCloseable {
                 new StoredGroup(new BackupChecks(group).takeBackup(business.operator(group)))
                         .restoreCertified(oracle.release(Factoring.NEWEST))
                         .executor());
+    }
+
+    private void awaitCheckpoint() throws IOException, InterruptedException {
+        long next =
+                oracle.reference().sequence() + group.initialConfig().rules().checkpointInterval();
+        group.await(
+                "a later checkpoint", () -> oracle.reference().sequence() > next, () -> group.advanceClocks(100_000));
+        histories().awaitComplete();
     }
 
     /** A party attacks, and the others expel it. That lowers f, so it is a hostile party unless none is left. */
@@ -450,6 +459,25 @@ final class ConsortiumRun implements AutoCloseable {
         group.awaitRejoin(machine::hasJoined);
     }
 
+    /** Clients keep sending while a replica fetches its damaged pages. Their permits may lie on those pages. */
+    private void losePages() throws IOException, InterruptedException {
+        awaitCheckpoint(); // A replica writes younger pages anew from its log.
+        ScriptedReplica machine = random.pick(group.machines);
+        List<Page> pages = new ArrayList<>();
+        machine.state().forEachStoredPage(pages::add);
+        pages.forEach(page -> machine.disk.rotPage(List.of(page.digest())));
+        machine.input((node, now) -> pages.forEach(Page::bytes)); // It finds the damage, and starts again.
+        group.isolate(machine);
+        for (int number = 0; number < READS_DURING_REPAIR; number++) {
+            var id =
+                    new PendingReads.ReadId(new ClientInstance(business.anyKey().id(), 0), number);
+            machine.input(
+                    (node, now) -> node.read(new PendingReads.ReadRequest(id, 0, Optional.empty(), any -> {}), now));
+        }
+        business.round(group);
+        group.awaitRejoin(machine::hasJoined);
+    }
+
     private void partition() {
         for (int splits = 1 + random.below(3); splits > 0; splits--) {
             group.partition();
@@ -460,6 +488,8 @@ final class ConsortiumRun implements AutoCloseable {
 
     private void rotateKeys() throws IOException, InterruptedException, MalformedStateException {
         String party = random.pick(business.honestParties(group));
+        KeyReplacementChecks checks = new KeyReplacementChecks(group, business.keyOf(party));
+        checks.send(group, business.keyOf(party));
         histories().awaitComplete();
         if (random.below(8) == 0) {
             changes().beginRotation(party);
@@ -479,6 +509,20 @@ final class ConsortiumRun implements AutoCloseable {
         if (earlier.isPresent()) {
             histories().auditOutdated(earlier.get());
         }
+        checks.check(group, business.keyOf(party));
+    }
+
+    /** A client, its party or a registrar replaces that client's key. */
+    private void replaceKey() throws IOException, InterruptedException, MalformedStateException {
+        String party = random.pick(business.honestParties(group));
+        Identity oldKey = KeyReplacementChecks.newClient(group, business, party);
+        Identity registrar = KeyReplacementChecks.newClient(group, business, party);
+        group.call(business.keyOf(party), new AssignRole(registrar.id(), Permit.Role.RECOVERY_REGISTRAR));
+        Identity newKey = group.keys.identity("customer");
+        KeyReplacementChecks checks = new KeyReplacementChecks(group, oldKey);
+        checks.replace(group, random.pick(List.of(oldKey, business.keyOf(party), registrar)), newKey);
+        mayRecover("a key replacement");
+        checks.check(group, newKey);
     }
 
     /** Each hostile party's voter is convicted, while that party or a rival has a standby. */

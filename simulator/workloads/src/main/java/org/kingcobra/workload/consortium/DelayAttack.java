@@ -358,7 +358,7 @@ final class DelayAttack {
     /** Each deal has keys of its own, so their balances show how it has ended. */
     private Identity newKey(String party) {
         Identity key = group.newKey();
-        group.permit(party, key).orThrow();
+        group.permit(party, List.of(key));
         demand(bank, new MintAmount(FUNDS, key.id()));
         return key;
     }

@@ -26,6 +26,7 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.sim.internal.model.ModelPermits;
 import org.kingcobra.workload.consortium.FactoringApi.Annotate;
 import org.kingcobra.workload.consortium.FactoringApi.Book;
 import org.kingcobra.workload.consortium.FactoringApi.Browse;
@@ -126,6 +127,10 @@ final class FactoringModel {
      */
     @SuppressWarnings("unchecked") // Each rule returns its request's type of answer.
     Reply answer(ByteString payload, ModelCall call, boolean isRead) {
+        Optional<Request<?>> aboutClients = ModelPermits.requestIn(payload);
+        if (aboutClients.isPresent()) {
+            return parties.answer(aboutClients.get(), call);
+        }
         NamedRequest named =
                 NamedRequest.decode(payload).orElseThrow(() -> new RefusedException(CoreStatus.MALFORMED_COMMAND));
         Handler handler = handlers.get(named.name());

@@ -88,7 +88,6 @@ final class FlawedProposalChecks {
                 "takes a rival's key for a replica",
                 standby(free, business.keyOf(rival).id()));
         group.oracle.parties.permits.of(rival).stream()
-                .filter(Permit::hasConsented)
                 .map(Permit::key)
                 .findFirst()
                 .ifPresent(client -> {

@@ -216,6 +216,17 @@ final class GroupDriver implements ScriptedGroup.Script, AutoCloseable {
                 List.copyOf(sides.values())));
     }
 
+    /** Cuts a replica off from its peers for a second, and lets a part of that pass. */
+    void isolate(ScriptedReplica machine) {
+        List<Integer> others = machines.stream()
+                .map(each -> each.replicaId)
+                .filter(id -> id != machine.replicaId)
+                .toList();
+        adversary.faults.inject(new Fault.Partition(
+                new TimeSpan(0, TimeUnit.SECONDS.toMicros(1)), List.of(List.of(machine.replicaId), others)));
+        pass(RETRY_MICROS);
+    }
+
     /** Injects the next planned faults, until {@link #awaitRest}. The hostile parties may use the whole budget, so no voter may be down. */
     void beginFaults() {
         adversary.beginEpisode(voters());

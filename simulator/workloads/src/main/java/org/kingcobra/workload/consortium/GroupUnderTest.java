@@ -3,9 +3,13 @@ package org.kingcobra.workload.consortium;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Iterator;
+import java.util.List;
 import java.util.SortedMap;
+import org.kingcobra.bft.ClientRequests.PermitClient;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.membership.AuthorityCommands;
@@ -45,11 +49,23 @@ interface GroupUnderTest {
                         command.in(state().configurations().newest().number())));
     }
 
-    /** Permits a client with its consent. */
-    default Reply permit(String party, Identity client) {
-        Digest consent = AuthorityCommands.consentTo(
-                groupId(), requireNonNull(partyKeys().get(party)).id());
-        return callAs(party, AuthorityCommands.permit(client.id(), client.sign(consent)));
+    default Reply callAs(String party, Request<?> request) {
+        return call(requireNonNull(partyKeys().get(party)), RequestedOperation.of(request));
+    }
+
+    /** The party permits clients, and may replace their keys. */
+    default void permit(String party, List<Identity> clients) {
+        send(
+                requireNonNull(partyKeys().get(party)),
+                clients.stream()
+                        .map(client -> PermitClient.signedBy(client, groupId(), party, Permit.KeyRecovery.BY_PARTY))
+                        .map(RequestedOperation::of)
+                        .toList());
+    }
+
+    /** Orders operations that must succeed. */
+    default void send(Identity key, List<RequestedOperation> operations) {
+        operations.forEach(operation -> call(key, operation).orThrow());
     }
 
     /** The parties approve a command in turn until it runs. Returns the last reply. */

@@ -73,19 +73,10 @@ final class ModelBalances {
 
     void pay(ClientId payer, Money.Pay pay, BatchExecutor state) {
         unless(pay.amount() > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
+        unless(parties.containsKey(pay.to()), LedgerStatus.PAYEE_UNKNOWN);
         unless(!isRevoked(pay.to(), state), LedgerStatus.RECEIVER_REVOKED);
         take(payer, pay.amount());
         free.add(pay.to(), pay.amount());
-    }
-
-    void collect(ClientId sender, ClientId key, BatchExecutor state) {
-        Map<ClientId, String> present = state.configurations().newest().parties();
-        boolean isHeir = present.containsValue(partyOf(key))
-                ? partyOf(key).equals(present.get(sender))
-                : sender.equals(ClientId.AUTHORITY);
-        unless(isRevoked(key, state) && isHeir, LedgerStatus.NOT_COLLECTABLE);
-        free.add(sender, free.of(key));
-        take(key, free.of(key));
     }
 
     void join(ClientId key, Join join) {

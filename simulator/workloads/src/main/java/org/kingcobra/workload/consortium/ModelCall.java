@@ -15,6 +15,11 @@ record ModelCall(Requester caller, OperationId cause, long sequence, long nowMic
         return caller.client();
     }
 
+    /** The signer of the operation. */
+    ClientId key() {
+        return cause.client();
+    }
+
     String party() {
         return Factoring.party(caller);
     }

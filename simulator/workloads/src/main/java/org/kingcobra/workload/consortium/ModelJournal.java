@@ -56,6 +56,10 @@ public final class ModelJournal {
         undos.push(() -> list.remove(list.size() - 1));
     }
 
+    void onUndo(Runnable undo) {
+        undos.push(undo);
+    }
+
     public int mark() {
         return undos.size();
     }

@@ -277,7 +277,8 @@ final class ModelSales {
     /** The sale, if the sender may deliver or decline it. */
     Sale awaiting(ClientId sender, RequestId id) {
         Sale sale = sale(id);
-        unless(sale.seller().equals(sender), MarketStatus.NOT_THE_PROVIDER);
+        unless(!id.buyer().equals(sender), MarketStatus.NOT_THE_PROVIDER);
+        unless(sale.seller().equals(sender), MarketStatus.REQUEST_UNKNOWN);
         unless(sale.stage() == SaleStage.ORDERED, MarketStatus.ALREADY_REPLIED);
         unless(!isOverdue(sale, SaleStage.ORDERED), MarketStatus.DEADLINE_PASSED);
         return sale;

@@ -12,12 +12,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Permit;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
@@ -27,6 +29,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.internal.model.ModelPermits;
 
 /**
  * Predicts which party each key belongs to, and the fate of each proposal. It is told when a configuration begins, because the
@@ -54,18 +57,18 @@ final class PartyModel {
     PartyModel(ModelJournal journal, GroupConfig group) {
         this.journal = journal;
         this.chain = group.chain();
-        this.permits = new ModelPermits(journal, group.rules(), () -> chain);
+        this.permits = new ModelPermits(chain.groupId(), chain.newest(), Ed25519.fastest(), journal::onUndo);
         this.lastProposal = journal.cell(0L);
     }
 
     void follow(ConfigurationChain ordered) {
         chain = ordered;
+        permits.follow(ordered.groupId(), ordered.newest());
     }
 
     /** On a recovery: keep the permits, and forget the open proposals. */
     void recovered(ConfigurationChain first) {
-        permits.recovered(first.newest());
-        chain = first;
+        follow(first);
         List.copyOf(proposals.keySet()).forEach(number -> journal.remove(proposals, number));
     }
 
@@ -74,7 +77,23 @@ final class PartyModel {
     }
 
     Requester requester(ClientId key) {
-        return Requester.of(key, permits.partyOf(key));
+        return Requester.of(permits.clientOf(key), permits.partyOf(key));
+    }
+
+    /** Whether the key can sign for a party, unless that is suspended. */
+    boolean serves(ClientId key) {
+        return permits.partyOfSigner(key).isPresent();
+    }
+
+    /** Executes or proposes a request about clients. */
+    Reply answer(Request<?> request, ModelCall call) {
+        Supplier<Reply> approved = () -> permits.answer(ClientId.AUTHORITY, request, call.sequence());
+        if (call.client().equals(ClientId.AUTHORITY)) {
+            return approved.get();
+        }
+        return permits.needsApprovals(call.key(), request)
+                ? govern(proposalOf(NamedRequest.payloadOf(request)), call, approved)
+                : permits.answer(call.key(), request, call.sequence());
     }
 
     /** The proposals that still have an approval, with those approvals. */
@@ -103,7 +122,7 @@ final class PartyModel {
 
     /** The name of the party that has or had this key, or else the key. */
     Object accountOf(ClientId key) {
-        return permits.payerOf(key).map(Object.class::cast).orElse(key);
+        return permits.ownerOf(key).map(Object.class::cast).orElse(key);
     }
 
     /** Whether a suspension stops this operation of an envelope. */
@@ -113,7 +132,7 @@ final class PartyModel {
     }
 
     private void requireAuthority(ModelCall call) {
-        RefusedException.unless(chain.newest().parties().containsKey(call.client()), CoreStatus.NOT_THE_AUTHORITY);
+        RefusedException.unless(chain.newest().parties().containsKey(call.key()), CoreStatus.NOT_THE_AUTHORITY);
     }
 
     /** The command that a plain call of a governed request stands for. */
@@ -148,7 +167,7 @@ final class PartyModel {
                     .forEach(each -> journal.put(proposals, each.number(), with(each, ofOthers(each, call))));
             return Reply.DONE;
         }
-        return permits.editOwn(command, call).orElseGet(() -> approve(command, call, request));
+        return approve(command, call, request);
     }
 
     /** A request joins another party's proposal only by its number or id. A change of the group joins any equal one. */
@@ -171,12 +190,12 @@ final class PartyModel {
                 before,
                 Stream.concat(
                         ofOthers(before, call),
-                        Stream.of(new Proposal.Approval(call.client(), instant(call.nowMicros())))));
+                        Stream.of(new Proposal.Approval(call.key(), instant(call.nowMicros())))));
         if (after.approvals().size() < chain.newest().authority().orElseThrow().threshold()
                 || lacksOwner(command, after)) {
             long others = open(call.nowMicros()).stream()
                     .filter(each ->
-                            each.number() != after.number() && each.approvers().contains(call.client()))
+                            each.number() != after.number() && each.approvers().contains(call.key()))
                     .count();
             RefusedException.unless(others < OPEN_APPROVALS_MAX, CoreStatus.PROPOSAL_REFUSED);
             RefusedException.unless(encoded.size() <= 8 << 10, CoreStatus.PROPOSAL_REFUSED);
@@ -226,16 +245,8 @@ final class PartyModel {
         return command.toBuilder().clearProposal().clearConfiguration().build();
     }
 
-    /** Refuses a ban that does not fit, or returns the effect of a change. */
+    /** Refuses a suspension that does not fit, or returns the effect of a change. */
     private Supplier<Reply> changeOf(AuthorityCommandProto command) {
-        if (command.hasRevoke()) {
-            Permit banned = permits.get(new ClientId(command.getRevoke()))
-                    .orElseThrow(() -> new RefusedException(CoreStatus.RECONFIGURATION_REFUSED));
-            return () -> {
-                permits.end(banned, Permit.State.BANNED);
-                return Reply.DONE;
-            };
-        }
         if (command.hasSuspend() || command.hasLiftSuspension()) {
             String party = command.getSuspend() + command.getLiftSuspension();
             RefusedException.unless(
@@ -252,7 +263,7 @@ final class PartyModel {
     }
 
     private static Stream<Proposal.Approval> ofOthers(Proposal proposal, ModelCall call) {
-        return proposal.approvals().stream().filter(each -> !each.key().equals(call.client()));
+        return proposal.approvals().stream().filter(each -> !each.key().equals(call.key()));
     }
 
     private static Proposal with(Proposal proposal, Stream<Proposal.Approval> approvals) {

@@ -3,17 +3,19 @@ package org.kingcobra.workload.consortium;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.kingcobra.bft.ClientRequests.PermitClient;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
@@ -22,16 +24,18 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.sim.internal.actors.ClientRequestGenerator;
 import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.internal.model.ModelPermits;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The parties and their clients from day to day. Every key that has ever existed goes on sending, permitted or not. */
 final class PartyTraffic {
     private static final int READS = 12;
+    private static final int KEYS_MAX = 48;
 
     /** The present key of each party. */
     final SortedMap<String, Identity> partyKeys = new TreeMap<>();
@@ -84,7 +88,7 @@ final class PartyTraffic {
                         .toList())));
     }
 
-    Identity newKey(GroupDriver group) {
+    private Identity newKey(GroupDriver group) {
         Identity key = group.keys.identity("client");
         everybody.add(key);
         return key;
@@ -96,13 +100,18 @@ final class PartyTraffic {
                 command.in(oracle.reference().configurations().newest().number()));
     }
 
-    /** A party's permit, which the client has signed or not. */
     RequestedOperation permit(GroupDriver group, Identity party, Identity client) {
-        return ofAuthority(AuthorityCommands.permit(
-                client.id(),
-                random.below(2) == 0
-                        ? ByteString.EMPTY
-                        : client.sign(AuthorityCommands.consentTo(group.id(), party.id()))));
+        return RequestedOperation.of(
+                PermitClient.signedBy(client, group.id(), partyOf(party), random.pick(Permit.KeyRecovery.class)));
+    }
+
+    ClientRequestGenerator clientRequests(GroupDriver group) {
+        return new ClientRequestGenerator(
+                random,
+                oracle.parties.permits,
+                group.id(),
+                everybody,
+                () -> everybody.size() < KEYS_MAX ? newKey(group) : anyKey());
     }
 
     AuthorityCommands.Command changeTo(Authority next, AuthorityCommands.Command... replicas) {
@@ -111,13 +120,16 @@ final class PartyTraffic {
     }
 
     private String partyOf(Identity key) {
-        return Factoring.party(oracle.parties.requester(key.id()));
+        return oracle.parties.permits.partyOfSigner(key.id()).orElse(Factoring.NOBODY);
     }
 
-    /** Any key, but one that is permitted more often. */
+    /** Any key, but mostly one that is permitted. */
     private Identity anybody() {
-        Identity key = random.pick(everybody);
-        return partyOf(key).equals(Factoring.NOBODY) ? random.pick(everybody) : key;
+        return random.below(6) == 0
+                ? anyKey()
+                : random.pick(everybody.stream()
+                        .filter(key -> oracle.parties.serves(key.id()))
+                        .toList());
     }
 
     /** Several keys send at once, then some read at single replicas, and perhaps time passes. */
@@ -157,13 +169,22 @@ final class PartyTraffic {
         RequestedOperation query = generator.query(partyOf(key));
         return switch (random.below(24)) {
             case 0 -> govern(group, key);
-            case 1, 2 -> query;
-            case 3, 4 -> new RequestedOperation(CoreCommands.TAG, CoreCommands.read(query.service(), query.payload()));
+            case 1, 2 -> RequestedOperation.of(clientRequests(group).draw(key.id()));
+            case 3, 4 -> query;
+            case 5, 6 -> new RequestedOperation(CoreCommands.TAG, CoreCommands.read(query.service(), query.payload()));
+            case 7, 8 -> oracle.isPredicting() ? forUser(group, key) : query;
             default -> generator.command(partyOf(key));
         };
     }
 
-    /** Honest parties approve decrees and bans. The hostile one also uses up its keys, and proposes a veto for each party. */
+    private RequestedOperation forUser(GroupDriver group, Identity portal) {
+        Identity user = anybody();
+        Optional<RequestedOperation> old =
+                random.below(2) == 0 ? oracle.portals.repeat(portal.id(), random) : Optional.empty();
+        return old.orElseGet(() -> oracle.portals.sign(group, portal.id(), user, generator.command(partyOf(user))));
+    }
+
+    /** Honest parties approve decrees and bans. The hostile one also proposes a veto for each party. */
     private RequestedOperation govern(GroupDriver group, Identity key) {
         boolean isHostile = group.forger.parties.contains(partyOf(key));
         List<Proposal> open = oracle.parties.open(oracle.reference().agreedTimeMicros()).stream()
@@ -176,14 +197,7 @@ final class PartyTraffic {
             case 1 ->
                 ofAuthority(AuthorityCommands.request(NamedRequest.payloadOf(generator.decree()))
                         .withId("decree-" + random.below(6)));
-            case 2 -> permit(group, key, isHostile && everybody.size() < 24 ? newKey(group) : random.pick(everybody));
-            case 3 ->
-                ofAuthority(AuthorityCommands.permit(random.pick(List.of(
-                        random.pick(everybody).id(),
-                        random.pick(group.machines).key.id(),
-                        ClientId.AUTHORITY))));
-            case 4 ->
-                ofAuthority(AuthorityCommands.revoke(random.pick(everybody).id()));
+            case 2, 3, 4 -> RequestedOperation.of(clientRequests(group).draw(key.id()));
             case 5 -> new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.proposalsAfter(random.below(4)));
             case 6 ->
                 isHostile
@@ -209,7 +223,7 @@ final class PartyTraffic {
     private static boolean isRoutine(Proposal proposal) {
         AuthorityCommandProto command =
                 CoreModel.parse(proposal.command().in(0)).getAuthority();
-        return command.hasRevoke()
+        return ModelPermits.requestIn(command.getRequest()).isPresent()
                 || NamedRequest.decode(command.getRequest())
                         .filter(request -> request.name()
                                 .equals(RecordCodec.of(FactoringApi.Decree.class)
@@ -231,6 +245,9 @@ final class PartyTraffic {
                     i == 0
                             ? new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.proposalsAfter(0))
                             : generator.query(partyOf(reader)));
+            if (i == 0) {
+                oracle.checkPortalRead(state, anybody().id(), reader, generator.query(partyOf(reader)));
+            }
             oracle.checkSubscriber(
                     state,
                     reader.id(),

@@ -38,6 +38,10 @@ final class PersonalDataService {
     /** Pays the bonus of the setting, and answers the number of payments so far. */
     record PayBonus() implements Command<Long> {}
 
+    record Visit() implements Command<Visits> {}
+
+    record Visits(ClientId client, long count) {}
+
     record ShowKey(ClientId key) implements Command<KeyStanding> {}
 
     record KeyStanding(Optional<String> owner, boolean isRevoked) {}
@@ -66,6 +70,9 @@ final class PersonalDataService {
                 ShowKey.class,
                 (show, call) -> new KeyStanding(
                         call.context().ownerOf(show.key()), call.context().isRevoked(show.key())));
+        ServiceMap<ClientId, Long> visits = service.map("visits", ClientId.class, Long.class);
+        service.command(
+                Visit.class, (visit, call) -> new Visits(call.client(), visits.update(call.client(), 0L, n -> n + 1)));
         service.governed().command(PayBonus.class, (pay, call) -> payments.update(count -> count + 1));
         service.query(ShowBonuses.class, show -> new Bonuses(payments.get(), bonus.get()));
     }

@@ -109,10 +109,10 @@ record ProposalDriver(GroupDriver group, PartyTraffic business) {
     }
 
     /** Lets shipped code such as {@code GroupAuthority} call the simulated group. It orders each request, and waits in virtual time. */
-    private record BlockingClient(GroupDriver group, Identity key) implements Client {
+    private record BlockingClient(GroupDriver group, Identity signer) implements Client {
         @Override
         public ClientId id() {
-            return key.id();
+            return signer.id();
         }
 
         @Override
@@ -122,7 +122,7 @@ record ProposalDriver(GroupDriver group, PartyTraffic business) {
 
         @Override
         public Reply execute(int service, ByteString payload) {
-            Reply reply = group.call(key, new RequestedOperation(service, payload));
+            Reply reply = group.call(signer, new RequestedOperation(service, payload));
             // The caller would poll in real time, although each milestone has awaited the end of its change.
             InvariantViolationException.unless(
                     !reply.is(CoreStatus.RECONFIGURATION_UNDER_WAY), LIVENESS, "an earlier change never ends");

@@ -48,7 +48,7 @@ final class RelayChecks implements ReplicaKeys {
     static void relay(GroupDriver group, Identity signer, RequestedOperation operation) {
         group.awaitRest();
         Envelope envelope = group.sign(signer, List.of(operation));
-        if (group.oracle.parties.requester(signer.id()).party().isEmpty()) {
+        if (!group.oracle.parties.serves(signer.id())) {
             new RelayChecks(group, envelope).expectRefusal(LinkRelayReply.Verdict.NOT_PERMITTED);
             return;
         }

@@ -1,5 +1,6 @@
 package org.kingcobra.workload.consortium;
 
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Reply;
@@ -27,6 +28,11 @@ record ReplicatedGroupUnderTest(Supplier<GroupDriver> group, PartyTraffic busine
     @Override
     public Reply call(Identity key, RequestedOperation operation) {
         return group.get().call(key, operation);
+    }
+
+    @Override
+    public void send(Identity key, List<RequestedOperation> operations) {
+        group.get().callAll(key, operations).forEach(Reply::orThrow);
     }
 
     @Override

@@ -72,7 +72,7 @@ final class ResourceExhaustionAttack {
                 permit(party, List.of(clerk));
             }
         }
-        permit(attacker, crowd);
+        permit(attacker, crowd.subList(2, KEYS)); // The first two have their permits.
         serveClerksBehind(List.of());
         clerks.forEach((party, clerk) -> firstTickets.put(party, ticketOf(clerk)));
         group.advanceClocks(1_000_000);
@@ -104,9 +104,8 @@ final class ResourceExhaustionAttack {
     }
 
     private void permit(String party, List<Identity> clients) {
-        Envelope permits = group.sign(
-                keyOf(party),
-                Lists.transform(clients, key -> business.ofAuthority(AuthorityCommands.permit(key.id()))));
+        Envelope permits =
+                group.sign(keyOf(party), Lists.transform(clients, key -> business.permit(group, keyOf(party), key)));
         group.order(List.of(permits));
         requireDone(permits);
         group.awaitRest();
@@ -263,7 +262,7 @@ final class ResourceExhaustionAttack {
         permit(attacker, crowd.subList(0, 1));
         List<RequestedOperation> operations = List.of(
                 RequestedOperation.of(new FactoringApi.Compute(1, 0)),
-                business.ofAuthority(AuthorityCommands.permit(crowd.get(1).id())),
+                business.permit(group, keyOf(attacker), crowd.get(1)),
                 business.ofAuthority(AuthorityCommands.retract()));
         for (var change : List.of(AuthorityCommands.suspend(attacker), AuthorityCommands.liftSuspension(attacker))) {
             decide(change);

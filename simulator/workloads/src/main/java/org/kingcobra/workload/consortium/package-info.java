@@ -13,8 +13,8 @@
  *       {@code FactoringModel}.
  *   <li>{@code PartyChanges} and {@code Recoveries} perform key rotation, membership changes and disaster recovery.
  *       {@code PartyCardFactory} supplies the keys, and {@code ProposalDriver} collects the approvals.
- *   <li>{@code DecisionChecks}, {@code SettingChecks}, {@code FormerPartyCleanupChecks} and {@code ErasureChecks} use
- *       the service {@code PersonalDataService}, and assert fixed results without a model.
+ *   <li>{@code DecisionChecks}, {@code SettingChecks}, {@code FormerPartyCleanupChecks}, {@code ErasureChecks} and
+ *       {@code KeyReplacementChecks} use the service {@code PersonalDataService}, and assert fixed results.
  *   <li>{@code HistoryChecks}, {@code BackupChecks} and {@code RelayChecks} act as outsiders, which must detect the
  *       forgeries of {@code Forger}.
  * </ul>

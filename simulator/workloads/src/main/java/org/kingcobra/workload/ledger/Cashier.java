@@ -16,6 +16,7 @@ import org.kingcobra.mac.JointTransaction.Committed;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
+import org.kingcobra.mac.LedgerQueries.EscrowPage;
 import org.kingcobra.mac.LedgerQueries.EscrowState;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.Money;
@@ -72,11 +73,11 @@ final class Cashier {
     }
 
     /** All open escrows, ascending by id. */
-    static List<EscrowState> escrows(Function<EscrowsOf, List<EscrowState>> ledger) {
+    static List<EscrowState> escrows(Function<EscrowsOf, EscrowPage> ledger) {
         List<EscrowState> all = new ArrayList<>();
         for (int tag : List.of(Ledger.TAG, TAG)) {
             long after = 0;
-            while (all.addAll(ledger.apply(new EscrowsOf(tag, after)))) {
+            while (all.addAll(ledger.apply(new EscrowsOf(tag, after)).escrows())) {
                 after = all.get(all.size() - 1).id().number();
             }
         }

@@ -102,10 +102,7 @@ final class LedgerModel {
         ruleForServices(
                 Money.PayFor.class,
                 (order, step) -> payments.pay(payments.granted(order.payer(), step), order.pay(), step));
-        ruleForServices(
-                Money.Payout.class,
-                (out, step) ->
-                        payments.pay(Cashier.ACCOUNT, new Money.Pay(out.payee(), out.amount(), out.reference()), step));
+        ruleForServices(Money.Payout.class, payments::payOut);
         ruleForServices(Money.Burn.class, payments::burn);
         ruleForServices(Money.Hold.class, (hold, step) -> escrows.hold(step.client, hold, step));
         ruleForServices(

@@ -11,6 +11,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Payment.Kind;
 import org.kingcobra.workload.consortium.InvariantViolationException;
 
@@ -46,6 +47,11 @@ final class LedgerStep {
         if (!condition) {
             reasons.add(reason.name());
         }
+    }
+
+    /** This workload revokes nobody, so the group knows exactly the keys that it serves. */
+    void requireKnown(ClientId payee) {
+        require(payee.equals(Cashier.ACCOUNT) || ledger.state().permits(payee), LedgerStatus.PAYEE_UNKNOWN);
     }
 
     /** Returns a value without which the rule cannot go on. */

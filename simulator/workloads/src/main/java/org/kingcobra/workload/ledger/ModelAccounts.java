@@ -13,11 +13,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
+import org.kingcobra.mac.LedgerQueries.PaymentPage;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
@@ -70,6 +72,17 @@ final class ModelAccounts {
     void requireFunds(ClientId payer, long amount, LedgerStep step) {
         step.require(amount > 0 || (amount == 0 && step.isOfService), LedgerStatus.AMOUNT_NOT_POSITIVE);
         step.require(amount <= balance(payer).value(), LedgerStatus.INSUFFICIENT_FUNDS);
+    }
+
+    /** A debt to an existing account is always paid. */
+    void requireCreditor(ClientId payee, long amount, LedgerStep step) {
+        if (amount > 0 && !balances.containsKey(payee)) {
+            step.requireKnown(payee);
+        }
+    }
+
+    void open(ClientId payee) {
+        balances.putIfAbsent(payee, NOTHING);
     }
 
     void requireAccount(ClientId payee, LedgerStep step) {
@@ -170,7 +183,18 @@ final class ModelAccounts {
         });
     }
 
+    boolean isVisible(ClientId account, LedgerStep step) {
+        return step.isOfService
+                || step.client.equals(account)
+                || step.client.equals(setup.configuration().mint());
+    }
+
+    void requireVisible(ClientId account, LedgerStep step) {
+        step.require(isVisible(account, step), CoreStatus.NOT_A_READER);
+    }
+
     Statement statement(StatementOf query, LedgerStep step) {
+        requireVisible(query.account(), step);
         List<StatementLine> page = new ArrayList<>();
         boolean hasGap = false;
         for (StatementLine line : linesOf(query.account())) {
@@ -187,6 +211,7 @@ final class ModelAccounts {
     }
 
     long balanceAt(BalanceAt query, LedgerStep step) {
+        requireVisible(query.account(), step);
         long balance = 0;
         for (StatementLine line : linesOf(query.account())) {
             if (!line.payment().time().isBefore(query.time())) {
@@ -198,12 +223,19 @@ final class ModelAccounts {
         return balance;
     }
 
-    List<Payment> recent(RecentPayments query, LedgerStep step) {
-        return Lists.reverse(linesOf(query.account().orElseThrow())).stream()
+    PaymentPage recent(RecentPayments query, LedgerStep step) {
+        requireVisible(query.account().orElseThrow(), step);
+        List<Payment> page = Lists.reverse(linesOf(query.account().orElseThrow())).stream()
                 .map(line -> shownTo(step.client, line.payment()))
                 .filter(payment -> isKept(payment) && (query.before() == 0 || payment.number() < query.before()))
                 .limit(LedgerQueries.PAGE_PAYMENTS)
                 .toList();
+        return new PaymentPage(
+                page,
+                page.stream()
+                        .skip(LedgerQueries.PAGE_PAYMENTS - 1)
+                        .map(Payment::number)
+                        .findFirst());
     }
 
     static Payment shownTo(ClientId reader, Payment payment) {

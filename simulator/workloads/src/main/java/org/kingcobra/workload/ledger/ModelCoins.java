@@ -97,6 +97,7 @@ final class ModelCoins {
     }
 
     void requireCurrent(Spend spend, LedgerStep step) {
+        step.requireKnown(spend.receiver());
         step.require(!hasMovedOn(spend), LedgerStatus.HOP_GONE_BY);
         step.require(
                 !living.containsKey(spend.coin())

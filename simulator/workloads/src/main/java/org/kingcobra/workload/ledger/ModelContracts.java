@@ -52,12 +52,13 @@ final class ModelContracts {
         PaymentSlip slip = redeem.slip();
         Spend spend = slip.spend();
         step.require(slip.isSigned(setup.group()), LedgerStatus.SLIP_NOT_SIGNED);
+        step.requireKnown(spend.receiver());
         step.require(step.client.equals(spend.receiver()), LedgerStatus.NOT_THE_RECEIVER);
         step.require(step.nowMicros < slip.deadlineMicros(), LedgerStatus.DEADLINE_PASSED);
         Optional<Hop> spent = model.trails
                 .hopThatTook(spend)
                 .filter(hop -> hop.payment().kind() == Kind.SENT
-                        && hop.payment().from().equals(slip.payer())
+                        && hop.payment().from().equals(slip.signer())
                         && model.accounts.isKept(hop.payment()));
         if (spent.isPresent()) {
             DoubleSpend evidence = new DoubleSpend(slip, spent.get());
@@ -66,21 +67,21 @@ final class ModelContracts {
                     !other.to().equals(step.client) || spent.get().change().isPresent(),
                     LedgerStatus.ALREADY_TRANSFERRED);
             step.accept();
-            expect("the flaw of the evidence", "", evidence.reasonAgainst(setup.group()));
+            expect("the flaw of the evidence", "", evidence.reasonAgainst(setup.group(), slip.signer()));
             model.notices.add(Cashier.Overheard.of(new DoubleSpendAttempted(evidence)));
             return new Redeemed.DoubleSpent(evidence);
         }
         Optional<EscrowId> reservation = model.escrows.reservationOf(spend.coin());
         if (reservation.isPresent()) {
-            model.coins.requireHeld(slip.payer(), spend.coin(), step);
+            model.coins.requireHeld(slip.signer(), spend.coin(), step);
         } else {
-            model.coins.requireFree(slip.payer(), List.of(spend.coin()), step);
+            model.coins.requireFree(slip.signer(), List.of(spend.coin()), step);
         }
         model.coins.requireCurrent(spend, step);
         step.accept();
         reservation.ifPresent(model.escrows::close);
         return new Redeemed.Paid(model.coins
-                .transfer(Kind.SENT, slip.payer(), List.of(spend), step)
+                .transfer(Kind.SENT, slip.signer(), List.of(spend), step)
                 .get(0));
     }
 

@@ -70,7 +70,10 @@ final class ModelEscrows {
     private EscrowId lock(int issuer, ClientId payer, Money.Hold hold, long deadlineMicros, LedgerStep step) {
         accounts.requireFunds(payer, hold.amount(), step);
         step.takesStorage(setup);
+        Optional<ClientId> payee = Optional.of(hold.payee()).filter(any -> hold.amount() > 0);
+        payee.ifPresent(step::requireKnown);
         step.accept();
+        payee.ifPresent(accounts::open);
         EscrowId id = new EscrowId(
                 issuer,
                 everOpened.stream().filter(old -> old.issuer() == issuer).count() + 1);
@@ -104,6 +107,7 @@ final class ModelEscrows {
         step.require(part.escrow().issuer() == Cashier.TAG, LedgerStatus.HELD_BY_A_SERVICE);
         step.require(part.amount() >= 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
         step.require(part.amount() <= escrow.left, LedgerStatus.INSUFFICIENT_FUNDS);
+        accounts.requireCreditor(part.to(), part.amount(), step);
         step.accept();
         open.put(
                 part.escrow(),

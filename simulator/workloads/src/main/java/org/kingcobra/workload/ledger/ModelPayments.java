@@ -53,6 +53,7 @@ final class ModelPayments {
         step.require(mint.firstSerial() <= first, LedgerStatus.SERIAL_NOT_NEXT);
         step.require(amount <= supply.cap() - supply.held() - supply.escrowed(), LedgerStatus.SUPPLY_CAP_EXCEEDED);
         step.require(provesWork(mint, supply.minted()), LedgerStatus.WORK_NOT_PROVED);
+        step.requireKnown(mint.receiver());
         accounts.requireAccount(mint.receiver(), step);
         accounts.pay(Kind.MINTED, step.client, new Money.Pay(mint.receiver(), amount), step);
         IntStream.range(0, mint.count())
@@ -93,9 +94,20 @@ final class ModelPayments {
     Payment pay(ClientId payer, Money.Pay pay, LedgerStep step) {
         accounts.requireFunds(payer, pay.amount(), step);
         if (pay.amount() > 0) {
+            step.requireKnown(pay.to());
             accounts.requireAccount(pay.to(), step);
         }
         return accounts.pay(step.kind(), payer, pay, step);
+    }
+
+    Payment payOut(Money.Payout out, LedgerStep step) {
+        accounts.requireFunds(Cashier.ACCOUNT, out.amount(), step);
+        accounts.requireCreditor(out.payee(), out.amount(), step);
+        if (out.amount() > 0) {
+            accounts.requireAccount(out.payee(), step);
+        }
+        return accounts.pay(
+                Kind.PAID, Cashier.ACCOUNT, new Money.Pay(out.payee(), out.amount(), out.reference()), step);
     }
 
     List<Payment> transfer(Transfer transfer, LedgerStep step) {
@@ -105,6 +117,7 @@ final class ModelPayments {
     }
 
     long payCoins(Money.PayCoins pay, LedgerStep step) {
+        step.requireKnown(pay.payee());
         accounts.requireAccount(pay.payee(), step);
         List<Spend> spends =
                 Lists.transform(pay.coins(), id -> new Spend(id, coins.state(id).hop(), pay.payee()));

@@ -52,7 +52,7 @@ final class ModelTrails {
         Payment oldest = fromOldestKept.peek();
         List<Hop> page;
         do {
-            page = ledger.read(new HopsAfter(lastNumber()));
+            page = ledger.read(new HopsAfter(lastNumber())).hops();
             page.forEach(hop -> add(hop, ledger));
         } while (page.size() == LedgerQueries.PAGE_PAYMENTS);
         if (oldest != null && lastNumber() > before && accounts.isExpired(oldest, ledger)) {
@@ -110,9 +110,18 @@ final class ModelTrails {
     /** A trail verifies, begins at the holder, has the hops as they were made, and ends early only where it says so. */
     Trail trail(TrailOf query, LedgerStep step) {
         coins.requireLiving(query.coin(), step);
+        coins.state(query.coin()).holder().ifPresent(holder -> accounts.requireVisible(holder, step));
         Trail trail = step.answer(query);
         expect("the flaw of the trail", "", trail.reasonAgainst(trail.head()));
-        trail.hops().forEach(hop -> check(hop.equals(hops.get(hop.payment().number())), "%s has changed", hop));
+        for (Hop hop : trail.hops()) {
+            Hop made = hops.get(hop.payment().number());
+            check(made != null && made.digest().equals(hop.digest()), "%s has changed", hop);
+            expect(
+                    "the view of the payer's coins",
+                    hop.payment().kind() == Kind.MINTED
+                            || accounts.isVisible(hop.payment().from(), step),
+                    hop.equals(made));
+        }
         if (trail.hops().isEmpty()) {
             check(
                     hops.values().stream()
@@ -131,7 +140,14 @@ final class ModelTrails {
                 trail.isTruncated());
         List<Hop> edited = new ArrayList<>(trail.hops());
         Hop last = edited.remove(edited.size() - 1);
-        edited.add(new Hop(last.payment(), last.sequence() + 1, last.sources(), last.paid(), last.change()));
+        edited.add(new Hop(
+                last.payment(),
+                last.sequence() + 1,
+                last.sources(),
+                last.paid(),
+                last.change(),
+                last.salt(),
+                last.concealed()));
         check(
                 !new Trail(trail.coin(), trail.head(), edited, trail.isTruncated())
                         .reasonAgainst(trail.head())

@@ -1,21 +1,31 @@
 package org.kingcobra.workload.market;
 
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
 import static org.kingcobra.sim.check.InvariantId.FAULTS_ARE_REPORTED;
 import static org.kingcobra.sim.check.InvariantId.FUSION_IS_SOUND;
 import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
 
+import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.CourtCommands.ListCases;
+import org.kingcobra.court.CourtCommands.ListDecisions;
+import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.CourtCommands.TradeSettled;
+import org.kingcobra.court.CourtCommands.TurnDue;
 import org.kingcobra.court.CourtService;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
@@ -24,6 +34,9 @@ import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Payment;
+import org.kingcobra.market.MarketCommands.ListOpenRequests;
+import org.kingcobra.market.MarketCommands.LookUpRequest;
+import org.kingcobra.market.MarketCommands.LookUpTrade;
 import org.kingcobra.market.MarketEvents;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model.Order;
@@ -45,9 +58,12 @@ import org.kingcobra.workload.market.Participant.Thrown;
  *       observation counts once.
  *   <li>{@code faults-are-reported}: a cheat is convicted as soon as a victim has shown what the cheat signed.
  *   <li>{@code service-never-throws}: the shipped client classes throw nothing at an honest client.
+ *   <li>{@code correct-replies}: an outsider reads no trade and no case, neither by a query nor as an event.
  * </ul>
  */
 final class MarketInvariants implements Check {
+    private static final ClientId OUTSIDER = Identities.wellKnown("outsider").id();
+
     /**
      * The models with which the services are compared.
      *
@@ -102,6 +118,7 @@ final class MarketInvariants implements Check {
             return; // another replica has already executed this batch, with the same result
         }
         checked = event.sequence();
+        event.execution().leaves().forEach(leaf -> privacy(event, leaf));
         if (order.lastSequence() == checked) {
             known.model().running().endBatch(event.executor().outageMicros());
             money(event);
@@ -118,6 +135,47 @@ final class MarketInvariants implements Check {
                 .filter(thrown -> !dishonest.contains(thrown.at()))
                 .forEach(thrown -> findings.add(SERVICE_NEVER_THROWS, event, "a client class threw " + thrown.what()));
         known.failures().clear();
+    }
+
+    private void privacy(Executed event, BatchOutcome.Answer leaf) {
+        String topic = leaf.topic().orElse("");
+        for (Query<?> query : privateQueries(leaf)) {
+            Reply reply = event.executor().read(OUTSIDER, NamedRequest.TAG, NamedRequest.payloadOf(query));
+            if (event.executor().mayRead(OUTSIDER, topic)
+                    || NamedRequest.answer(query, reply)
+                            .value()
+                            .filter(found -> !found.equals(List.of()))
+                            .isPresent()) {
+                findings.add(CORRECT_REPLIES, event, "an outsider reads " + topic + " or " + query);
+            }
+        }
+    }
+
+    /** The queries for the trade or case that an event concerns. */
+    private static List<Query<?>> privateQueries(BatchOutcome.Answer leaf) {
+        ImmutableList.Builder<Query<?>> queries = ImmutableList.builder();
+        eventIn(leaf, MarketEvents.RequestOpened.class)
+                .map(MarketEvents.RequestOpened::request)
+                .ifPresent(open -> queries.add(
+                        new LookUpRequest(open.id()),
+                        new ListOpenRequests(open.terms().type(), open.provider())));
+        eventIn(leaf, MarketEvents.RequestClosed.class)
+                .ifPresent(
+                        closed -> queries.add(new LookUpTrade(closed.request().id())));
+        eventIn(leaf, TradeSettled.class).ifPresent(settled -> queries.add(new LookUpTrade(settled.request())));
+        eventIn(leaf, TurnDue.class)
+                .ifPresent(due -> queries.add(new LookUpCase(due.caseNumber()), new ListCases(Optional.empty(), 0)));
+        eventIn(leaf, Verdict.class)
+                .filter(verdict -> verdict.outcome().isPresent())
+                .ifPresent(
+                        verdict -> queries.add(new LookUpVerdict(verdict.number()), new ListDecisions(Long.MAX_VALUE)));
+        return queries.build();
+    }
+
+    private static <E> Optional<E> eventIn(BatchOutcome.Answer leaf, Class<E> type) {
+        return leaf.topic()
+                .filter(topic -> topic.startsWith(NamedRequest.topic(type, "")))
+                .flatMap(topic -> ExecutorOutput.event(leaf, type));
     }
 
     private void money(Executed event) {
@@ -177,21 +235,13 @@ final class MarketInvariants implements Check {
     }
 
     private void hear(BatchOutcome.Answer leaf) {
-        String topic = leaf.topic().orElse("");
-        if (topic.equals(NamedRequest.topic(Verdict.class, ""))) {
-            ExecutorOutput.event(leaf, Verdict.class).ifPresent(known.model().court()::heard);
-        } else if (topic.startsWith(NamedRequest.topic(Received.class, ""))) {
-            ExecutorOutput.event(leaf, Received.class).ifPresent(known.model()::heard);
-        } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestOpened.class, ""))) {
-            ExecutorOutput.event(leaf, MarketEvents.RequestOpened.class).ifPresent(known.model()::heard);
-        } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestClosed.class, ""))) {
-            ExecutorOutput.event(leaf, MarketEvents.RequestClosed.class).ifPresent(known.model()::heard);
-        } else if (topic.startsWith(NamedRequest.topic(TradeSettled.class, ""))) {
-            ExecutorOutput.event(leaf, TradeSettled.class).ifPresent(known.model()::heard);
-        } else if (topic.equals(NamedRequest.topic(DisputingService.ClaimSettled.class, ""))) {
-            ExecutorOutput.event(leaf, DisputingService.ClaimSettled.class)
-                    .ifPresent(known.model().court()::heard);
-        }
+        MarketModel model = known.model();
+        eventIn(leaf, Verdict.class).ifPresent(model.court()::heard);
+        eventIn(leaf, Received.class).ifPresent(model::heard);
+        eventIn(leaf, MarketEvents.RequestOpened.class).ifPresent(model::heard);
+        eventIn(leaf, MarketEvents.RequestClosed.class).ifPresent(model::heard);
+        eventIn(leaf, TradeSettled.class).ifPresent(model::heard);
+        eventIn(leaf, DisputingService.ClaimSettled.class).ifPresent(model.court()::heard);
     }
 
     private void convictions(Executed event) {

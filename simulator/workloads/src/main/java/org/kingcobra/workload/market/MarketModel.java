@@ -54,7 +54,7 @@ final class MarketModel implements Model {
     record Deal(ClientId payer, ClientId payee, Coin coin, long deadlineMicros) {
         boolean isReservationFor(PaymentSlip slip) {
             return payer.equals(payee)
-                    && payer.equals(slip.payer())
+                    && payer.equals(slip.signer())
                     && coin.to(slip.receiver()).equals(slip.spend());
         }
     }

@@ -60,11 +60,7 @@ final class TradeActivity extends Activity {
         MarketClient market = new MarketClient(client);
         this.paying = paying;
         this.ids = MessageIds.of(role.id(), -1, () -> role.calendar().nowMicros() / 1_000);
-        market.onRequests(TYPE, request -> {
-            if (request.provider().equals(role.id())) {
-                orders.add(request);
-            }
-        });
+        market.onRequests(TYPE, orders::add);
         market.onReplies(this::inspect);
         role.outbox().retry(client, PurchaseOrder.class).forEach(this::remember);
     }

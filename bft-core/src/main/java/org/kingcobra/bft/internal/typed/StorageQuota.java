@@ -1,12 +1,12 @@
-package org.kingcobra.bft.service;
+package org.kingcobra.bft.internal.typed;
 
 import static java.util.Objects.requireNonNull;
+import org.kingcobra.bft.internal.store.StorageUsage;
 
 import java.util.TreeMap;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.internal.store.StorageUsage;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.StateSpace;
@@ -19,9 +19,9 @@ import org.kingcobra.bft.state.WorkMeter.Payer;
  * threshold of Choudhury and Hahne (IEEE/ACM Transactions on Networking 6(2), 1998). Timers and migrations can use up the free
  * bytes, so a party may always hold its {@link StorageBudget#shareBytes share}.
  */
-final class StorageQuota {
+public final class StorageQuota {
     /** The account of entries that the constructor or the group itself has written. */
-    static final long GROUP = 0;
+    public static final long GROUP = 0;
 
     /** An entry takes this much beside its key and value: its lengths, its account and its share of the index. */
     private static final int ENTRY_BYTES = 32;
@@ -37,7 +37,7 @@ final class StorageQuota {
 
     private final TreeMap<Integer, Long> capacityByVersion = new TreeMap<>();
 
-    StorageQuota(StateSpace space) {
+    public StorageQuota(StateSpace space) {
         work = space.work();
         accounts = new StorageUsage(space, "$");
         group = space.journal().storage();
@@ -45,7 +45,16 @@ final class StorageQuota {
         capacityByVersion.put(Mount.FIRST_VERSION, UNDECLARED_BYTES);
     }
 
-    void setCapacity(int since, long bytes) {
+    /** Takes over the accounts of a recovered group. */
+    public void takeOver(StorageQuota old) {
+        accounts.takeOver(old.accounts);
+    }
+
+    public long heldBy(ClientId account) {
+        return accounts.heldBy(account);
+    }
+
+    public void setCapacity(int since, long bytes) {
         capacityByVersion.put(since, bytes);
     }
 
@@ -54,23 +63,26 @@ final class StorageQuota {
     }
 
     /** The charge for an entry of this encoded size. */
-    static int chargedBytes(int encodedBytes) {
+    public static int chargedBytes(int encodedBytes) {
         return ENTRY_BYTES + (encodedBytes + GRAIN_BYTES - 1) / GRAIN_BYTES * GRAIN_BYTES;
     }
 
     /** The account of the current client, in its stored form. */
-    long account() {
+    public long account() {
         return work.payer()
                 .map(payer -> StorageUsage.of(group.accounts().of(payer.client())))
                 .orElse(GROUP);
     }
 
     /** Refuses the command if its account may not take an entry's new size instead of its old one. Changes nothing. */
-    void require(long accountGrowth, long totalGrowth, int version) {
-        if (!work.payer().map(Payer::hasQuota).orElse(false) || capacityIn(version) == Long.MAX_VALUE) {
-            return;
+    public void require(long accountGrowth, long totalGrowth, int version) {
+        if (work.payer().map(Payer::hasQuota).orElse(false) && capacityIn(version) != Long.MAX_VALUE) {
+            require(group.accounts().of(work.payer().orElseThrow().client()), accountGrowth, totalGrowth, version);
         }
-        ClientId account = group.accounts().of(work.payer().orElseThrow().client());
+    }
+
+    /** The same for an account that need not be the current client's. */
+    public void require(ClientId account, long accountGrowth, long totalGrowth, int version) {
         long held = accounts.heldBy(account) + accountGrowth;
         long freeInService = capacityIn(version) - accounts.totalBytes() - totalGrowth;
         long free = Math.min(freeInService, group.freeBytes(accounts.totalBytes()) - totalGrowth);
@@ -88,7 +100,7 @@ final class StorageQuota {
     }
 
     /** Whether the current client would exceed its quota if the capacity were a quarter smaller. */
-    boolean exceedsSoftLimit(int version) {
+    public boolean exceedsSoftLimit(int version) {
         long capacity = capacityIn(version);
         if (work.payer().isEmpty() || capacity == Long.MAX_VALUE) {
             return false;
@@ -105,7 +117,7 @@ final class StorageQuota {
     }
 
     /** Adds bytes to an account, or gives them back if they are negative. */
-    void book(long account, long bytes) {
+    public void book(long account, long bytes) {
         accounts.book(account, bytes);
     }
 }

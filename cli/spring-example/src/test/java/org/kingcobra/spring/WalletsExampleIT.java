@@ -36,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 import org.slf4j.LoggerFactory;
@@ -49,6 +51,10 @@ class WalletsExampleIT {
     private static final Duration LONGEST = Duration.ofMinutes(3);
     private static final int PAYERS = 8;
     private static final int KILLS = 6;
+    private static final String ADA = "a1".repeat(32);
+    private static final String ADA_CODE = "a2".repeat(32);
+    private static final String BOB = "b1".repeat(32);
+    private static final String BOB_CODE = "b2".repeat(32);
 
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -136,35 +142,93 @@ class WalletsExampleIT {
         return response.statusCode() + " " + response.body().replace('"', '\'');
     }
 
-    private String post(String path, String id, String json) throws IOException, InterruptedException {
-        return send(at(path).header("Content-Type", "application/json")
-                .header("Idempotency-Key", id)
-                .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"'))));
+    private String get(String token, String path) throws IOException, InterruptedException {
+        return send(at(path).header("Authorization", "Bearer " + token));
     }
 
-    private String pay(String id, int cents) throws IOException, InterruptedException {
-        return post("/payments", id, "{'owner':'ada','shop':'bakery','cents':" + cents + "}");
+    private HttpRequest.Builder post(String token, String path, String json) {
+        return at(path).header("Authorization", "Bearer " + token)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
     }
 
-    @Test
-    void theExampleAnswersAsItsPageSays() throws IOException, InterruptedException {
+    private String register(String token, String path, String name, String code)
+            throws IOException, InterruptedException {
+        return send(post(token, path, "{'name':'" + name + "','recoveryCode':'" + code + "'}"));
+    }
+
+    private String pay(String token, String id, String payee, int cents) throws IOException, InterruptedException {
+        return send(post(token, "/payments", "{'payee':'" + payee + "','cents':" + cents + "}")
+                .header("Idempotency-Key", id));
+    }
+
+    private static void assertContains(String part, String response) {
+        assertTrue(response.contains(part), response);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "acme,bolt,cedar,delta"})
+    void theExampleAnswersAsItsPageSays(String parties) throws IOException, InterruptedException {
         compile(EXAMPLE.resolve("src"));
-        Process application = startApplication();
+        startApplication("--kingcobra.embedded.parties=" + parties);
         String page = Files.readString(EXAMPLE.resolve("README.md")).replace('"', '\'');
 
+        String ada = register(ADA, "/users", "ada", ADA_CODE);
         for (String response : List.of(
-                post("/deposits", "deposit-1", "{'owner':'ada','cents':1000}"),
-                pay("order-1", 250),
-                pay("order-1", 250),
-                pay("order-2", 900),
-                pay("order-3", -5),
-                send(at("/wallets/ada")))) {
-            assertTrue(page.contains("\n# " + response.substring("200 ".length()) + "\n"), response);
+                ada,
+                register(ADA, "/users", "ada", ADA_CODE),
+                register(BOB, "/users", "bob", BOB_CODE),
+                pay(ADA, "order-1", "bob", 250),
+                get(BOB, "/revenue"),
+                pay(ADA, "order-1", "bob", 250),
+                pay(ADA, "order-2", "bob", 900),
+                pay(ADA, "order-3", "bob", -5),
+                get(ADA, "/wallet"))) {
+            String body = response.substring("200 ".length()).replaceAll("[0-9a-f]{64}", "...");
+            assertTrue(page.contains("\n# " + body + "\n"), response);
         }
-        await(application, () -> send(at("/revenue")).equals("200 [{'shop':'bakery','payments':1,'cents':250}]"));
+        assertEquals("200 []", get(ADA, "/revenue"));
+        assertNoTakeover();
+        assertRecovers(ada);
         assertTrue(Files.readAllLines(EXAMPLE.resolve("src/main/java/com/example/wallets/PaymentsProjection.java"))
                         .size()
                 <= 20);
+    }
+
+    private void assertNoTakeover() throws IOException, InterruptedException {
+        String thief = "ee".repeat(32);
+        assertContains("WRONG_RECOVERY_CODE", register(thief, "/recoveries", "ada", BOB_CODE));
+        assertContains("'status':403", get(thief, "/revenue"));
+        assertContains("NAME_TAKEN", register(thief, "/users", "ada", thief));
+        // Even a stolen token cannot set a recovery code.
+        assertContains("NAME_TAKEN", register(ADA, "/users", "ada", thief));
+        assertContains("OWNER_HAS_WALLET", register(ADA, "/users", "eve", thief));
+    }
+
+    private void assertRecovers(String ada) throws IOException, InterruptedException {
+        String token = "a3".repeat(32);
+        assertEquals(ada, register(token, "/recoveries", "ada", ADA_CODE));
+        assertEquals(ada, register(token, "/recoveries", "ada", ADA_CODE));
+        assertContains("'status':403", pay(ADA, "order-4", "bob", 1));
+        assertContains("'status':403", get(ADA, "/wallet"));
+        assertContains("PERMIT_REFUSED", register(ADA, "/users", "eve", BOB_CODE));
+        assertContains("'id':'1'", pay(token, "order-1", "bob", 250));
+        assertContains("'payer':'ada'", pay(token, "order-4", "bob", 730));
+        assertContains("'balance':1980", get(BOB, "/wallet"));
+    }
+
+    @Test
+    void theGuideShowsTheCodeOfTheExample() throws IOException {
+        Path sources = EXAMPLE.resolve("src/main/java/com/example/wallets");
+        StringBuilder code = new StringBuilder();
+        for (String name : List.of("FirstStart", "UsersController", "WalletsController", "Wallets")) {
+            code.append(Files.readString(sources.resolve(name + ".java")));
+        }
+        Splitter.on("```")
+                .splitToStream(Files.readString(EXAMPLE.resolve("../../how-to/serve-end-users.md")))
+                .filter(block -> block.startsWith("java\n"))
+                .flatMap(block -> block.lines().skip(1))
+                .forEach(line -> assertTrue(code.indexOf(line.strip()) >= 0, line));
     }
 
     @Test
@@ -197,8 +261,7 @@ class WalletsExampleIT {
                 .replace(" primary key", ""));
         sql.execute("alter table payments add delay text default pg_sleep(0.005)::text");
         Process application = startApplication("--spring.datasource.url=" + url);
-        assertTrue(
-                post("/deposits", "deposit", "{'owner':'ada','cents':1000000}").startsWith("200 "));
+        assertContains("200 ", register(BOB, "/users", "bob", BOB_CODE));
 
         List<Future<?>> load = IntStream.range(0, PAYERS)
                 .<Future<?>>mapToObj(payer -> payers.submit(() -> keepPaying(payer)))
@@ -219,10 +282,7 @@ class WalletsExampleIT {
         assertEquals(
                 answered.stream().sorted().toList(),
                 sql.queryForList("select id from payments order by id", Long.class));
-        assertEquals(
-                "200 {'balance':'" + (1_000_000 - 11 * count) + "','fees':'" + 10 * count + "','payments':" + count
-                        + "}",
-                send(at("/wallets/ada")));
+        assertContains("'balance':" + (1_000 + count) + ",", get(BOB, "/wallet"));
         LoggerFactory.getLogger(WalletsExampleIT.class)
                 .info("{} events have one row each after {} kills", count, KILLS);
     }
@@ -233,18 +293,26 @@ class WalletsExampleIT {
                 .isEmpty();
     }
 
-    /** Repeats each payment under its id until it is answered. */
+    /** A welcome credit covers 90 payments with their fees, and then a new user continues. */
     private void keepPaying(int payer) {
         for (int number = 0; !payers.isShutdown(); number++) {
             String id = payer + "-" + number;
-            String answer = Awaitility.await()
-                    .atMost(LONGEST)
-                    .pollInSameThread()
-                    .pollDelay(Duration.ofMillis(10))
-                    .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(() -> pay(id, 1), response -> response.startsWith("200 "));
+            String token = "%032x%032x".formatted(payer, number / 90);
+            if (number % 90 == 0) {
+                repeatUntilAnswered(() -> register(token, "/users", id, ADA_CODE));
+            }
+            String answer = repeatUntilAnswered(() -> pay(token, id, "bob", 1));
             answered.add(Long.valueOf(answer.replaceFirst(".*'id':'(\\d+)'.*", "$1")));
         }
+    }
+
+    private static String repeatUntilAnswered(Callable<String> request) {
+        return Awaitility.await()
+                .atMost(LONGEST)
+                .pollInSameThread()
+                .pollDelay(Duration.ofMillis(10))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(request, response -> response.startsWith("200 "));
     }
 
     private Process startPostgresql() throws IOException, InterruptedException {

@@ -1,0 +1,345 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+import java.util.stream.Stream;
+import org.kingcobra.bft.ClientRequests;
+import org.kingcobra.bft.ClientRequests.AssignRole;
+import org.kingcobra.bft.ClientRequests.ClientOf;
+import org.kingcobra.bft.ClientRequests.DropPermits;
+import org.kingcobra.bft.ClientRequests.ListPermits;
+import org.kingcobra.bft.ClientRequests.PermitClient;
+import org.kingcobra.bft.ClientRequests.PermitOf;
+import org.kingcobra.bft.ClientRequests.PermitPage;
+import org.kingcobra.bft.ClientRequests.ReplaceKey;
+import org.kingcobra.bft.ClientRequests.RevokeClient;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Permit;
+import org.kingcobra.bft.Permit.KeyRecovery;
+import org.kingcobra.bft.Permit.Role;
+import org.kingcobra.bft.Permit.State;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.governance.PermitTable;
+import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.StateSpace;
+
+/**
+ * Executes the {@link ClientRequests}. The executor needs their state before any service is active, so it lies in {@link CoreState}.
+ *
+ * <p>A party's replica sees the commands of its rivals before they are ordered. So a key joins a party or a client only with its own
+ * signature, which names that party or client.
+ *
+ * <p><b>Invariants.</b> A key belongs to at most one client, for good. A client has one current key, and a former key never returns.
+ * A client changes its party only after that party has left.
+ */
+final class PermitService {
+
+    /** One each day for eleven years. Former keys are kept, so one client could otherwise fill its party's quota for good. */
+    private static final int OWN_REPLACEMENTS_MAX = 4_096;
+
+    private static final int SIGNATURE_STEPS = 8_192;
+    private static final int REQUEST_STEPS = 512;
+
+    private final CoreState state;
+    private final PermitTable permits;
+    private final SignatureCheck signatures;
+    private final Dispatcher handlers;
+
+    PermitService(CoreState state, SignatureCheck signatures) {
+        this.state = state;
+        this.permits = state.permits;
+        this.signatures = signatures;
+        StateSpace stateless = new StateSpace(ClientRequests.NAME, new Journal());
+        handlers = (Dispatcher) Services.define(stateless, this::declare);
+        stateless.enter(Mount.FIRST_VERSION, stateless.seal());
+    }
+
+    private PermitService declare(Definition service) {
+        // A handler acts for its caller, and could otherwise take that client.
+        Definition direct = service.guardedBy(call -> requireRight(call.caller().isEmpty(), CoreReason.CLIENTS_ONLY));
+        direct.action(ReplaceKey.class, this::replaceKey);
+        service.query(ClientOf.class, query -> state.parties.clientOf(query.key()));
+        if (newest().authority().isPresent()) {
+            direct.command(PermitClient.class, this::permit);
+            direct.action(RevokeClient.class, this::revoke);
+            direct.action(AssignRole.class, this::assignRole);
+            direct.command(DropPermits.class, this::drop);
+            service.query(
+                    PermitOf.class,
+                    (query, reader) -> permits.find(query.client())
+                            .filter(permit -> reader.mayView(permit.client())
+                                    || hasRole(reader, permit.party(), Role.REGISTRAR)));
+            service.query(ListPermits.class, (list, reader) -> {
+                String party = governedParty(reader);
+                return permits.scan(list.after(), permit -> isOf(party, permit));
+            });
+        }
+        return this;
+    }
+
+    /** Names, checks and describes the requests. */
+    Dispatcher handlers() {
+        return handlers;
+    }
+
+    /** A party acts alone for its own clients. A ban, and each command of a single owner's authority, needs approvals. */
+    Reply call(NamedRequest request, Ordered command, Context context) {
+        state.space.work().spend(REQUEST_STEPS);
+        ClientId key = state.parties.keyOf(command.client());
+        String party = newest().parties().get(key);
+        boolean isProposal = party == null
+                ? newest().isAuthorityKey(key) && !isAnyOf(request, ClientOf.class, PermitOf.class, ListPermits.class)
+                : NamedRequest.decode(request.encode(), RevokeClient.class)
+                        .flatMap(revoke -> permits.find(revoke.client()))
+                        .filter(permit -> !isOf(party, permit))
+                        .isPresent();
+        return isProposal ? context.propose(request.encode()) : handlers.call(request, command, context);
+    }
+
+    static boolean isAboutClients(NamedRequest request) {
+        return request.name().startsWith(ClientRequests.NAME + ".");
+    }
+
+    /** Whether the own key of a suspended party may still send this request. */
+    static boolean survivesSuspension(NamedRequest request) {
+        return isAnyOf(
+                request, RevokeClient.class, DropPermits.class, ClientOf.class, PermitOf.class, ListPermits.class);
+    }
+
+    private static boolean isAnyOf(NamedRequest request, Class<?>... types) {
+        return Stream.of(types).anyMatch(type -> RecordCodec.of(type).name().equals(request.name()));
+    }
+
+    private ClientId permit(PermitClient request, Invocation call) {
+        String party = request.party();
+        boolean isAuthority = call.client().equals(ClientId.AUTHORITY);
+        requireRight(isAuthority || hasRole(call, party, Role.REGISTRAR), CoreReason.NOT_A_REGISTRAR);
+        require(
+                party.isEmpty() || newest().parties().containsValue(party),
+                CoreReason.NO_SUCH_PARTY.with(
+                        String.join(", ", newest().parties().values())));
+        Permit old = recordOf(request.key());
+        // A thief can revoke a million clients, so their party reinstates them on their earlier consent.
+        boolean isReinstated = isOf(party, old) && old.state() != State.PERMITTED;
+        require(
+                isReinstated
+                        || isSigned(
+                                request.key(),
+                                PermitClient.statement(call.groupId(), party, request.recovery()),
+                                request.consent()),
+                CoreReason.INVALID_CONSENT.with());
+        require(
+                party.isEmpty() ? !state.parties.isPartyOrReplica(request.key()) : !isOfGroup(request.key()),
+                CoreReason.KEY_OF_THE_GROUP.with());
+        require(old.key().equals(request.key()), CoreReason.KEY_REPLACED.with());
+        require(old.state() != State.BANNED || isAuthority, CoreReason.CLIENT_BANNED.with());
+        require(!isReinstated || isAuthority || governs(call, party), CoreReason.CLIENT_REVOKED.with());
+        // A revoked key may be stolen, so no other party can bring it back.
+        boolean mayMove = hasLeft(old.party()) && (old.state() == State.PERMITTED || isAuthority);
+        require(old.state() == State.UNLISTED || isOf(party, old) || mayMove, CoreReason.KEY_OF_OTHER_PARTY.with());
+        require(
+                old.state() == State.UNLISTED || old.recovery() == request.recovery(),
+                CoreReason.RECOVERY_IS_FIXED.with(old.recovery().name()));
+        if (isOf(party, old) && !isReinstated) {
+            return old.client();
+        }
+        permits.put(new Permit(
+                old.client(),
+                old.key(),
+                party,
+                State.PERMITTED,
+                Role.CLIENT,
+                request.recovery(),
+                keyOf(call),
+                call.ordered().sequence(),
+                old.replacements()));
+        return old.client();
+    }
+
+    private void revoke(RevokeClient request, Invocation call) {
+        Permit old = recordOf(request.client());
+        boolean isAuthority = call.client().equals(ClientId.AUTHORITY);
+        require(
+                old.state() != State.UNLISTED,
+                CoreReason.CLIENT_NOT_LISTED.with(request.client().abbreviated()));
+        requireRight(isAuthority || manages(call, old, Role.REGISTRAR), CoreReason.NOT_A_REGISTRAR);
+        if (isAuthority && !old.party().isEmpty()) {
+            permits.put(issued(old, State.BANNED, Role.CLIENT, call));
+        } else if (old.state() == State.PERMITTED) {
+            permits.put(issued(old, State.REVOKED, Role.CLIENT, call));
+        }
+    }
+
+    private void end(Permit old, State end) {
+        permits.put(new Permit(
+                old.client(),
+                old.key(),
+                old.party(),
+                end,
+                Role.CLIENT,
+                old.recovery(),
+                old.issuer(),
+                old.batch(),
+                old.replacements()));
+    }
+
+    private void assignRole(AssignRole request, Invocation call) {
+        Permit old = recordOf(request.client());
+        require(
+                isOf(governedParty(call), old) && old.state() == State.PERMITTED,
+                CoreReason.CLIENT_NOT_LISTED.with(request.client().abbreviated()));
+        permits.put(issued(old, old.state(), request.role(), call));
+    }
+
+    private Permit issued(Permit old, State next, Role role, Invocation call) {
+        return new Permit(
+                old.client(),
+                old.key(),
+                old.party(),
+                next,
+                role,
+                old.recovery(),
+                keyOf(call),
+                call.ordered().sequence(),
+                old.replacements());
+    }
+
+    private void replaceKey(ReplaceKey request, Invocation call) {
+        Permit old = recordOf(request.client());
+        ClientId key = request.newKey();
+        boolean isOwn = call.client().equals(old.client());
+        require(!isOfGroup(old.key()), CoreReason.GOVERNING_KEY.with());
+        if (isOwn) {
+            require(
+                    old.replacements() < OWN_REPLACEMENTS_MAX,
+                    CoreReason.TOO_MANY_REPLACEMENTS.with(OWN_REPLACEMENTS_MAX));
+        } else {
+            requireRight(manages(call, old, Role.RECOVERY_REGISTRAR), CoreReason.NOT_A_RECOVERY_REGISTRAR);
+            require(old.state() != State.BANNED, CoreReason.CLIENT_BANNED.with());
+            require(old.recovery() == KeyRecovery.BY_PARTY, CoreReason.RECOVERY_NOT_AGREED.with());
+        }
+        require(
+                isSigned(key, ReplaceKey.statement(call.groupId(), old.client()), request.proof()),
+                CoreReason.INVALID_KEY_PROOF.with());
+        if (key.equals(old.key())) {
+            return;
+        }
+        // In an open group, a key without a record can be a client too. It would lose its own entries.
+        boolean isUnused =
+                permits.find(key).isEmpty() && state.space.journal().storage().heldBy(key) == 0;
+        require(isUnused && !isOfGroup(key), CoreReason.KEY_NOT_NEW.with());
+        permits.put(
+                new Permit(
+                        old.client(),
+                        key,
+                        old.party(),
+                        old.state() == State.DROPPED ? State.REVOKED : old.state(), // A further key needs quota.
+                        old.role(),
+                        old.recovery(),
+                        isOwn ? old.issuer() : keyOf(call),
+                        isOwn ? old.batch() : call.ordered().sequence(),
+                        old.replacements() + 1),
+                /* isRecovery= */ !isOwn);
+    }
+
+    private PermitPage drop(DropPermits request, Invocation call) {
+        String party = governedParty(call);
+        PermitPage page = permits.scan(
+                request.after(),
+                permit -> isOf(party, permit)
+                        && permit.batch() >= request.sinceBatch()
+                        && afterDrop(permit) != permit.state());
+        page.permits().forEach(permit -> end(permit, afterDrop(permit)));
+        return page;
+    }
+
+    /** The record stays. So its quota returns only after a step that the other parties have approved: a renewal or a ban. */
+    private State afterDrop(Permit permit) {
+        Permit issuer = recordOf(permit.issuer());
+        boolean keepsRight = permit.issuer().equals(ClientId.AUTHORITY)
+                || newest().isAuthorityKey(permit.issuer())
+                || (issuer.role() != Role.CLIENT
+                        // A registrar's own rotation keeps its batch, but a recovery by its party does not.
+                        && (issuer.key().equals(permit.issuer()) || issuer.batch() < permit.batch()));
+        if (keepsRight || permit.state() == State.BANNED || permit.state() == State.DROPPED) {
+            return permit.state();
+        }
+        boolean isApproved = permit.party().isEmpty() || isOfGroup(permit.issuer()) || issuer.state() == State.BANNED;
+        return isApproved ? State.DROPPED : State.REVOKED;
+    }
+
+    private Permit recordOf(ClientId key) {
+        return permits.find(key)
+                .orElseGet(() -> new Permit(key, key, "", State.UNLISTED, Role.CLIENT, KeyRecovery.NONE, key, 0, 0));
+    }
+
+    private static boolean isOf(String party, Permit permit) {
+        return permit.state() != State.UNLISTED && permit.party().equals(party);
+    }
+
+    /** Only the party itself manages a registrar. */
+    private boolean manages(Requester sender, Permit permit, Role least) {
+        return permit.role() == Role.CLIENT ? hasRole(sender, permit.party(), least) : governs(sender, permit.party());
+    }
+
+    private boolean hasRole(Requester sender, String party, Role least) {
+        Permit own = recordOf(sender.client());
+        return governs(sender, party) || (isOf(party, own) && own.role().compareTo(least) >= 0 && !hasLeft(party));
+    }
+
+    /** A single owner has left once the group has parties. */
+    private boolean hasLeft(String party) {
+        return party.isEmpty() ? state.parties.partyCount() > 0 : state.parties.hasLeft(party);
+    }
+
+    private boolean governs(Requester sender, String party) {
+        return (sender.client().equals(ClientId.AUTHORITY) || newest().isAuthorityKey(keyOf(sender)))
+                && sender.party().orElse("").equals(party);
+    }
+
+    private String governedParty(Requester sender) {
+        String party = sender.party().orElse("");
+        requireRight(governs(sender, party), CoreReason.PARTY_KEYS_ONLY);
+        return party;
+    }
+
+    private boolean isOfGroup(ClientId key) {
+        return key.isKeyless() || state.parties.isPartyOrReplica(key) || newest().isAuthorityKey(key);
+    }
+
+    private boolean isSigned(ClientId key, Digest statement, ByteString signature) {
+        state.space.work().spend(SIGNATURE_STEPS);
+        return !key.isKeyless() && signatures.verify(key, statement, signature);
+    }
+
+    private ClientId keyOf(Requester sender) {
+        return state.parties.keyOf(sender.client());
+    }
+
+    private Configuration newest() {
+        return state.configurations.chain().newest();
+    }
+
+    private static void requireRight(boolean hasRight, CoreReason reason) {
+        RefusedException.unless(hasRight, CoreStatus.NOT_THE_AUTHORITY, reason.with());
+    }
+
+    private static void require(boolean condition, String reason) {
+        RefusedException.unless(condition, CoreStatus.PERMIT_REFUSED, reason);
+    }
+}

@@ -1,0 +1,189 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.common.math.LongMath;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.envelope.Envelope;
+import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.session.ClientSession;
+import org.kingcobra.bft.internal.session.ClientTable;
+import org.kingcobra.bft.internal.session.EnvelopeExecution;
+import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+/**
+ * A request that a user has signed, and that another client, the <i>portal</i>, sends as one of its own operations.
+ *
+ * <p>It is an envelope of one operation. In place of the group's id, it names a digest of that id and the portal's key. So no other
+ * sender can use it, and it is not valid by itself.
+ *
+ * <p>A command has a number in a second session of the portal, which all its users share. So it runs at most once, and a user needs no
+ * session. An unordered query cannot spend a number, and has a short deadline instead.
+ *
+ * @param portal the key that may send it
+ */
+public record UserRequest(ClientId portal, Envelope signed) {
+    /** The tag of the operation that carries it. */
+    public static final int TAG = NamedRequest.TAG - 1;
+
+    static final long QUERY_LIFETIME_MICROS = 30_000_000;
+
+    private static final long QUERY_INSTANCE = 0;
+    private static final long SIGNATURE_STEPS = 8_192;
+    private static final int BYTES_PER_STEP = 16;
+
+    /** Signs for one user at one portal. Deadlines count from the agreed time. */
+    public record Signer(Digest group, ClientId portal, Identity user, long agreedMicros) {
+        /** The instance is that of the portal's second session, and is not 0. */
+        public ByteString command(long instance, long number, long floor, RequestedOperation command) {
+            return new EnvelopeSigner(audience(group, portal), user, instance)
+                    .at(agreedMicros)
+                    .sign(number, floor, List.of(command));
+        }
+
+        public ByteString query(RequestedOperation query) {
+            return new EnvelopeSigner(audience(group, portal), user, QUERY_INSTANCE)
+                    .until(LongMath.saturatedAdd(agreedMicros, QUERY_LIFETIME_MICROS))
+                    .sign(1, 1, List.of(query));
+        }
+    }
+
+    private static Digest audience(Digest group, ClientId portal) {
+        return Digest.hasher()
+                .addSized(ByteString.copyFromUtf8("kingcobra portal 1"))
+                .add(group)
+                .add(portal.key())
+                .digest();
+    }
+
+    /** Empty unless the operation carries a request to a service, which its user has signed for this group and portal. */
+    public static Optional<UserRequest> verify(
+            Digest group, ClientId portal, RequestedOperation carrier, SignatureCheck signatures) {
+        if (carrier.service() != TAG) {
+            return Optional.empty();
+        }
+        return new EnvelopeCheck(audience(group, portal), signatures)
+                .check(carrier.payload())
+                .toOptional()
+                .map(signed -> new UserRequest(portal, signed))
+                .filter(user ->
+                        user.signed.operations().size() == 1 && user.request().service() != CoreCommands.TAG);
+    }
+
+    /** The request within an operation that this process has built, or else that operation. It verifies nothing. */
+    public static RequestedOperation unwrap(RequestedOperation own) {
+        if (own.service() != TAG) {
+            return own;
+        }
+        try {
+            return EnvelopeBody.parseFrom(
+                            SignedEnvelope.parseFrom(own.payload()).getBody())
+                    .getOperationsList()
+                    .stream()
+                    .map(inner -> new RequestedOperation(inner.getService(), inner.getPayload()))
+                    .findFirst()
+                    .orElse(own);
+        } catch (InvalidProtocolBufferException e) {
+            return own;
+        }
+    }
+
+    /** The operation that orders a query. A user's request is signed as a query, and needs no wrapper. */
+    public static RequestedOperation ordered(int service, ByteString query) {
+        return service == TAG
+                ? new RequestedOperation(TAG, query)
+                : new RequestedOperation(CoreCommands.TAG, CoreCommands.read(service, query));
+    }
+
+    /** Whether a reply may concern only this one delivery. The user's command may then have run before, or may still run. */
+    public static boolean refusesDelivery(Reply reply) {
+        return reply.is(CoreStatus.CLIENT_NOT_PERMITTED)
+                || reply.is(CoreStatus.DEADLINE_EXCEEDED)
+                || reply.is(CoreStatus.DEADLINE_TOO_DISTANT);
+    }
+
+    /** The work of {@link #verify}, which the portal pays for also if the signature is forged. */
+    static long stepsToVerify(RequestedOperation carrier) {
+        return SIGNATURE_STEPS + carrier.payload().size() / BYTES_PER_STEP;
+    }
+
+    static Reply invalid() {
+        return Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED, CoreReason.INVALID_USER_REQUEST.with());
+    }
+
+    public OperationId id() {
+        return signed.operationId(0);
+    }
+
+    RequestedOperation request() {
+        return signed.operations().get(0);
+    }
+
+    /** The operation as it would be in an envelope that the user sends itself. */
+    public RequestedOperation operation() {
+        return isQuery()
+                ? new RequestedOperation(
+                        CoreCommands.TAG,
+                        CoreCommands.read(request().service(), request().payload()))
+                : request();
+    }
+
+    boolean isQuery() {
+        return signed.sender().id() == QUERY_INSTANCE;
+    }
+
+    private ClientInstance session() {
+        return new ClientInstance(portal, signed.sender().id());
+    }
+
+    /**
+     * The refusal, unless the request may run now.
+     *
+     * @param unrecorded the requests that have run, and await {@link #spendNumber}
+     */
+    Optional<Reply> refusal(CoreState state, long sequence, Collection<UserRequest> unrecorded) {
+        ClientId user = signed.client();
+        long nowMicros = state.time.get().nowMicros();
+        if (state.parties.isSuspended(portal)) {
+            return Optional.of(state.permitted.refusalOf(portal));
+        } else if (!state.permitted.permits(user)
+                || state.parties.isSuspended(user)
+                || state.configurations.chain().lastWith(user).isPresent()) {
+            return Optional.of(state.permitted.refusalOf(user));
+        } else if (isQuery()) {
+            return signed.refusalAt(nowMicros, QUERY_LIFETIME_MICROS);
+        } else if (!signed.isPossibleAt(sequence)) {
+            return Optional.of(invalid());
+        }
+        boolean isSpent = state.clients.isSpent(session(), signed.firstOperation())
+                || unrecorded.stream().anyMatch(other -> other.id().equals(id()));
+        // A correct portal sends each signature once. So its number has expired, and it asks the user to sign again.
+        return isSpent
+                ? Optional.of(Envelope.untimely(CoreStatus.DEADLINE_EXCEEDED, nowMicros))
+                : signed.refusalAt(nowMicros);
+    }
+
+    /** Records that a command has run. No other session may be open. The portal's first session keeps the reply. */
+    void spendNumber(ClientTable sessions, String portalsParty) {
+        if (!isQuery()) {
+            ClientSession session = sessions.open(session(), portalsParty);
+            session.raiseFloor(signed.floor());
+            var unused = new EnvelopeExecution(signed, session, index -> Reply.DONE).replies(bytes -> true);
+            sessions.close(session);
+        }
+    }
+}

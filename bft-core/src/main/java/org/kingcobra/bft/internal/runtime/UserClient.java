@@ -1,0 +1,222 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientRequests;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Receipt;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.client.ClientCore;
+import org.kingcobra.bft.internal.client.UserNumbers;
+import org.kingcobra.bft.internal.client.UserNumbers.Ticket;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.UserRequest;
+import org.kingcobra.bft.internal.util.CallScope;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+/**
+ * The result of {@link Client#as}: it wraps each call in a {@link UserRequest}, and hands that to the portal's client.
+ *
+ * <p>The user signs on the caller's thread and under no lock, so a slow signer delays no other user. If the group finds a request
+ * expired, that request has not run, and the user signs it again.
+ */
+public class UserClient implements Client, Relay.Source {
+    private static final int SIGNATURES_PER_CALL_MAX = 4;
+
+    /**
+     * The part that all users of one client share.
+     *
+     * @param instance of the session that numbers their commands
+     */
+    public record Portal(
+            Client client, long instance, UserNumbers numbers, LongSupplier freshNumber, LongSupplier agreedMicros) {}
+
+    private final Client delegate;
+    private final Portal portal;
+    private final Identity user;
+
+    public UserClient(Portal portal, Identity user) {
+        this.delegate = portal.client();
+        this.portal = portal;
+        this.user = requireNonNull(user);
+    }
+
+    /** It asks each time, because an unused key can still become the key of another client. */
+    @Override
+    public ClientId id() {
+        return delegate.call(new ClientRequests.ClientOf(key()));
+    }
+
+    @Override
+    public ClientId key() {
+        return user.id();
+    }
+
+    @Override
+    public Reply execute(int service, ByteString payload) {
+        return new Call(service, payload, /* isQuery= */ false).await(delegate::execute, reply -> reply);
+    }
+
+    @Override
+    public Reply read(int service, ByteString query) {
+        return new Call(service, query, /* isQuery= */ true).await(delegate::read, reply -> reply);
+    }
+
+    @Override
+    public Receipt<ByteString> receipt(int service, ByteString payload) {
+        return new Call(service, payload, /* isQuery= */ false).await(delegate::receipt, Receipt::reply);
+    }
+
+    @Override
+    public Receipt<ByteString> readReceipt(int service, ByteString query) {
+        return new Call(service, query, /* isQuery= */ true).await(delegate::readReceipt, Receipt::reply);
+    }
+
+    @Override
+    public CompletableFuture<Reply> submit(int service, ByteString payload) {
+        return new Call(service, payload, /* isQuery= */ false).submit(delegate::submit);
+    }
+
+    @Override
+    public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+        return new Call(service, query, /* isQuery= */ true).submit(delegate::submitRead);
+    }
+
+    @Override
+    public CompletableFuture<Reply> retry(OperationId operation) {
+        return delegate.retry(operation);
+    }
+
+    @Override
+    public Optional<ByteString> renewReceipt(ByteString file) throws InterruptedException {
+        return delegate.renewReceipt(file);
+    }
+
+    @Override
+    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
+        throw new UnsupportedOperationException(
+                "replicas push events only to the key of a connection: read this user's events with an EventFollower");
+    }
+
+    @Override
+    public Client as(Identity other) {
+        return delegate.as(other);
+    }
+
+    @Override
+    public Digest groupId() {
+        return delegate.groupId();
+    }
+
+    @Override
+    public Relay relay() {
+        return Relay.of(delegate);
+    }
+
+    @Override
+    public void awaitConnected() {
+        delegate.awaitConnected();
+    }
+
+    @Override
+    public boolean isGroupOverloaded() {
+        return delegate.isGroupOverloaded();
+    }
+
+    @Override
+    public List<ReplicaFault> faults() {
+        return delegate.faults();
+    }
+
+    /** The connections belong to the portal. */
+    @Override
+    public void close() {}
+
+    /** One call, with its attempts one after another. */
+    private final class Call {
+        private final CallScope scope = CallScope.current();
+        private final RequestedOperation request;
+        private final boolean isQuery;
+        private long refusedAtMicros;
+        private int signatures;
+
+        Call(int service, ByteString payload, boolean isQuery) {
+            if (service == CoreCommands.TAG) {
+                throw new UnsupportedOperationException(
+                        "a portal carries only requests to services: connect with this key to administer the group");
+            }
+            this.request = new RequestedOperation(service, payload);
+            this.isQuery = isQuery;
+            delegate.awaitConnected(); // A signature needs the agreed time.
+        }
+
+        <T> T await(BiFunction<Integer, ByteString, T> method, Function<T, Reply> replyOf) {
+            Optional<Ticket> ticket = nextTicket();
+            T result = send(ticket, method);
+            ticket.ifPresent(portal.numbers()::release);
+            return hasExpired(ticket, replyOf.apply(result)) ? await(method, replyOf) : result;
+        }
+
+        CompletableFuture<Reply> submit(BiFunction<Integer, ByteString, CompletableFuture<Reply>> method) {
+            Optional<Ticket> ticket = nextTicket();
+            return send(ticket, method)
+                    .whenComplete((reply, failure) -> ticket.ifPresent(portal.numbers()::release))
+                    .thenCompose(reply -> hasExpired(ticket, reply) ? submit(method) : completedFuture(reply));
+        }
+
+        private Optional<Ticket> nextTicket() {
+            if (++signatures > SIGNATURES_PER_CALL_MAX) {
+                throw new NotSentException("the user's signature has expired " + SIGNATURES_PER_CALL_MAX
+                        + " times, because the signer or the group is too slow");
+            }
+            return isQuery
+                    ? Optional.empty()
+                    : Optional.of(portal.numbers().take(portal.freshNumber().getAsLong()));
+        }
+
+        @SuppressWarnings("IllegalCatch") // The exception is thrown again.
+        private <T> T send(Optional<Ticket> ticket, BiFunction<Integer, ByteString, T> method) {
+            try {
+                return scope.run(() -> method.apply(UserRequest.TAG, sign(ticket)));
+            } catch (RuntimeException | Error e) {
+                ticket.ifPresent(portal.numbers()::release);
+                throw e;
+            }
+        }
+
+        @SuppressWarnings("IllegalCatch") // An outside signer may throw anything.
+        private ByteString sign(Optional<Ticket> ticket) {
+            long nowMicros = Math.max(refusedAtMicros, portal.agreedMicros().getAsLong());
+            UserRequest.Signer signer = new UserRequest.Signer(groupId(), delegate.key(), user, nowMicros);
+            try {
+                return ticket.map(own -> signer.command(portal.instance(), own.number(), own.floor(), request))
+                        .orElseGet(() -> signer.query(request));
+            } catch (RuntimeException e) {
+                NotSentException failure = new NotSentException("the signer has failed: " + e.getMessage());
+                failure.addSuppressed(e);
+                throw failure;
+            }
+        }
+
+        private boolean hasExpired(Optional<Ticket> ticket, Reply reply) {
+            refusedAtMicros = ClientCore.refusalTimeMicros(reply);
+            ticket.filter(own -> refusedAtMicros >= 0).ifPresent(portal.numbers()::expired);
+            return refusedAtMicros >= 0;
+        }
+    }
+}

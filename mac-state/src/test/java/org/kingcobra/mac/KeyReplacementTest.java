@@ -1,0 +1,156 @@
+package org.kingcobra.mac;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.mac.Cast.ALICE;
+import static org.kingcobra.mac.Cast.BOB;
+import static org.kingcobra.mac.Cast.CAROL;
+import static org.kingcobra.mac.Cast.MINT;
+import static org.kingcobra.mac.Cast.key;
+import static org.kingcobra.mac.Cast.proven;
+import static org.kingcobra.mac.Cast.spend;
+import static org.kingcobra.mac.Cast.transfer;
+import static org.kingcobra.mac.Trades.DEADLINE;
+
+import java.util.List;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.ClientRequests.PermitClient;
+import org.kingcobra.bft.ClientRequests.ReplaceKey;
+import org.kingcobra.bft.Permit.KeyRecovery;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.JointTransaction.Outcome;
+import org.kingcobra.mac.JointTransaction.Part;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.OutcomeOf;
+import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerCommands.Redeemed;
+import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.Money.Pay;
+
+/** Signed documents before and after a client replaces its key. */
+class KeyReplacementTest {
+    private static final Digest GROUP = ServiceHarness.groupId();
+
+    private final Cast cast = Cast.withThreeCoins();
+
+    private static Redeem slip(Identity signer, Spend promised) {
+        return new Redeem(PaymentSlip.sign(GROUP, signer, promised, DEADLINE));
+    }
+
+    @Test
+    void aDoubleSpendOfTheNewKeyAccusesTheClientAndNamesTheKey() {
+        Identity next = cast.replaceKey(ALICE);
+        assertTrue(cast.done(BOB, slip(next, spend(1, 0, BOB))).isPaid());
+        Redeem second = slip(next, spend(1, 0, CAROL));
+
+        Redeemed answer = proven(
+                        second, cast.harness.client(CAROL).receipt(second).file())
+                .orElseThrow();
+
+        DoubleSpend evidence = ((Redeemed.DoubleSpent) answer).evidence();
+        assertEquals(ALICE.id(), evidence.accused());
+        assertEquals(next.id(), evidence.slip().signer());
+        assertEquals("", evidence.reasonAgainst(GROUP, ALICE.id()));
+        assertEquals(List.of(new DoubleSpendAttempted(evidence)), cast.heard);
+    }
+
+    @Test
+    void theOldKeyNeitherPaysNorFramesItsClient() {
+        cast.done(ALICE, transfer(spend(1, 0, BOB)));
+        Identity next = cast.replaceKey(ALICE);
+        cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, slip(ALICE, spend(1, 0, CAROL)));
+        cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, slip(ALICE, spend(2, 0, CAROL)));
+        Coin reserved =
+                cast.done(next, new OpenEscrow(ALICE.id(), 10, DEADLINE)).coin();
+        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, CAROL, slip(ALICE, reserved.to(CAROL.id())));
+        assertEquals(List.of(), cast.heard);
+    }
+
+    @Test
+    void aReservedSlipIsPaidAfterBothSidesHaveReplacedTheirKeys() {
+        Coin reserved =
+                cast.done(ALICE, new OpenEscrow(ALICE.id(), 10, DEADLINE)).coin();
+        Redeem promised = slip(ALICE, reserved.to(CAROL.id()));
+        Identity next = cast.replaceKey(ALICE);
+
+        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, next, slip(next, reserved.to(ALICE.id())));
+        assertTrue(cast.done(cast.replaceKey(CAROL), promised).isPaid());
+        assertTrue(cast.done(BOB, slip(ALICE, reserved.to(BOB.id()))) instanceof Redeemed.DoubleSpent);
+        cast.assertBalances(10, 100, 10);
+    }
+
+    @Test
+    void aJointTransactionNeedsTheCurrentKeyOfEachSigner() {
+        Part part = Trades.paying(ALICE, spend(1, 0, CAROL), 10);
+        JointTransaction old = Trades.signed(part);
+        Identity next = cast.replaceKey(ALICE);
+
+        cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, new Commit(old));
+        assertEquals(Outcome.ABORTED, cast.call(CAROL, new OutcomeOf(old)));
+        assertEquals(List.of(), old.missingSigners());
+        Part forged = new Part(ALICE.id(), CAROL.id(), "", DEADLINE, part.payments(), List.of());
+        cast.refused(
+                LedgerStatus.SIGNER_REVOKED,
+                CAROL,
+                new Commit(Trades.terms(forged).signUnchecked(CAROL)));
+
+        MacClient alice = new MacClient(cast.harness.client(next));
+        MacTransaction again =
+                alice.transaction().pay(alice.coins().join().orThrow().get(0), CAROL.id());
+        cast.done(CAROL, new Commit(again.sign(again.propose("again", DEADLINE), next)));
+        cast.assertBalances(10, 100, 10);
+    }
+
+    @Test
+    void theMintIssuesAndAuditsWithItsNewKeyAndTrailsKeepTheIds() {
+        Identity mint = cast.replaceKey(MINT);
+        CoinId coin = cast.done(mint, new MintAmount(5, ALICE.id())).first();
+        cast.done(cast.replaceKey(ALICE), new Pay(BOB.id(), 5));
+
+        Trail trail = cast.call(mint, new TrailOf(coin, 0));
+        assertEquals("", trail.reasonAgainst(trail.head()));
+        assertEquals(List.of(BOB.id(), ALICE.id()), trail.holders());
+    }
+
+    @Test
+    void aRotationHidesNoDoubleSpendOfAReservedCoinBeforeItsDeadline() {
+        Coin reserved =
+                cast.done(ALICE, new OpenEscrow(ALICE.id(), 10, DEADLINE)).coin();
+        Redeem promised = new Redeem(PaymentSlip.sign(GROUP, ALICE, reserved.to(BOB.id()), 100_000 * DEADLINE));
+        cast.done(ALICE, slip(ALICE, reserved.to(ALICE.id())));
+        cast.replaceKey(ALICE);
+
+        assertTrue(cast.done(BOB, promised) instanceof Redeemed.DoubleSpent);
+        cast.harness.advance(Cast.HOUR);
+        cast.refused(LedgerStatus.SIGNER_REVOKED, BOB, promised);
+    }
+
+    @Test
+    void aRecoveryVoidsTheSlipsOfAllFormerKeysAndFreesTheirCoins() {
+        Cast parties = Cast.ofParties(Cast.CONFIGURATION);
+        Digest group = parties.harness.client(ALICE).groupId();
+        BiFunction<Identity, Spend, Redeem> slip =
+                (key, spend) -> new Redeem(PaymentSlip.sign(group, key, spend, DEADLINE));
+        parties.call(ALICE, PermitClient.signedBy(CAROL, group, "alice", KeyRecovery.BY_PARTY));
+        parties.fund(CAROL, 20);
+        Coin open =
+                parties.done(CAROL, new OpenEscrow(CAROL.id(), 10, DEADLINE)).coin();
+        Coin spent =
+                parties.done(CAROL, new OpenEscrow(CAROL.id(), 10, DEADLINE)).coin();
+        parties.done(ALICE, slip.apply(CAROL, spent.to(ALICE.id())));
+        parties.replaceKey(CAROL);
+        Identity next = ServiceHarness.identity("recovered");
+
+        parties.call(ALICE, ReplaceKey.signedBy(next, group, CAROL.id()));
+
+        parties.refused(LedgerStatus.SIGNER_REVOKED, BOB, slip.apply(CAROL, open.to(BOB.id())));
+        parties.refused(LedgerStatus.SIGNER_REVOKED, BOB, slip.apply(CAROL, spent.to(BOB.id())));
+        assertTrue(parties.done(next, slip.apply(next, open.to(CAROL.id()))).isPaid());
+    }
+}
