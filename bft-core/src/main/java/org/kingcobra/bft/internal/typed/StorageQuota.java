@@ -1,12 +1,12 @@
 package org.kingcobra.bft.internal.typed;
 
 import static java.util.Objects.requireNonNull;
-import org.kingcobra.bft.internal.store.StorageUsage;
 
 import java.util.TreeMap;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.store.StorageUsage;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.StateSpace;
