@@ -21,7 +21,7 @@ export async function signerOf(pair: CryptoKeyPair): Promise<Signer> {
 export async function signerFromPem(pem: string): Promise<Signer> {
   const base64 = /-----BEGIN PRIVATE KEY-----([^-]+)-----END/.exec(pem)?.[1];
   if (!base64) {
-    throw new TypeError("expected the text of a PEM file with an Ed25519 key, without a password");
+    throw new TypeError("expected an Ed25519 key in PKCS #8 without a password, not in the format of OpenSSH: run openssl genpkey -algorithm ed25519");
   }
   const der = Uint8Array.from(atob(base64), character => character.charCodeAt(0));
   const privateKey = await crypto.subtle.importKey("pkcs8", der, "Ed25519", true, ["sign"]);

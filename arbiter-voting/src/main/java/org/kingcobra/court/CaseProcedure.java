@@ -228,18 +228,12 @@ final class CaseProcedure {
     private void appeal(Appeal appeal, Invocation call) {
         CourtCase open = cases.requireTurn(appeal.caseNumber(), call, Phase.APPEAL);
         cases.requireInTime(open.number(), call);
-        call.require(hasLargerPanel(open, call), CourtStatus.NOT_ENOUGH_ARBITERS, CourtReason.NO_LARGER_PANEL.with());
         conveneAppeal(open, call);
-    }
-
-    /** Arbiters can leave during the time to appeal, and a smaller or empty panel must not overturn the first one. */
-    private boolean hasLargerPanel(CourtCase open, Invocation call) {
-        return panels.appealSeats(open.matter(), call) > open.panel().seats();
     }
 
     /** Only a seller appeals on credit. Any other appellant has sent this command, and pays. */
     private void conveneAppeal(CourtCase open, Invocation call) {
-        int seats = panels.appealSeats(open.matter(), call);
+        int seats = panels.appealSeats(open, call);
         if (open.isWonByClaimant(open.panel()) && open.request().isPresent()) {
             fees.putOnCredit(open, seats);
         } else {
@@ -283,7 +277,9 @@ final class CaseProcedure {
         CourtCase open = panels.redraw(counted, call);
         if (open.outcome().isEmpty()) {
             cases.begin(open, Phase.WAITING, call);
-        } else if (!open.isByLot() || open.panels().size() > 1 || !hasLargerPanel(open, call)) {
+        } else if (!open.isByLot()
+                || open.panels().size() > 1
+                || panels.appealSeats(open, call) <= open.panel().seats()) {
             closeByMajority(open, call);
         } else {
             cases.begin(open, Phase.APPEAL, call);
@@ -292,9 +288,7 @@ final class CaseProcedure {
 
     /** Five seats err too often for the test, so being offline must not cost the seller its appeal. */
     private void endTimeToAppeal(CourtCase open, Invocation call) {
-        if (open.isWonByClaimant(open.panel())
-                && appealsIfAbsent.contains(open.number())
-                && hasLargerPanel(open, call)) {
+        if (open.isWonByClaimant(open.panel()) && appealsIfAbsent.contains(open.number())) {
             conveneAppeal(open, call);
         } else {
             closeByMajority(open, call);

@@ -48,8 +48,7 @@ public final class CourtService implements StandingRegistry, MarketCourt {
         service.setting("limits", capacity);
         // CourtLimits, EvidenceQuota and the market's quotas bound the maps. A quota here could prevent a defence.
         service.capacity(Long.MAX_VALUE);
-        service.temporaryRefusals(
-                CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL, CourtStatus.NOT_ENOUGH_ARBITERS);
+        service.temporaryRefusals(CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL);
         service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);
         treasury = new Treasury(service);
         members = new Members(service, settings, treasury, capacity, this::staked);

@@ -33,8 +33,6 @@ public enum CourtStatus {
     COURT_FULL,
     /** The request has no dispute window, or that has ended. An expired request must also have been overtaken. */
     NOT_DISPUTABLE,
-    /** Too few arbiters remain for the larger panel of an appeal. */
-    NOT_ENOUGH_ARBITERS,
     /** The service already has an open dispute about this record. */
     ALREADY_DISPUTED,
     /** The claimant and the accused are the same key. */

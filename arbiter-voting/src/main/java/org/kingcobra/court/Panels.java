@@ -42,8 +42,10 @@ final class Panels {
         return members.eligible(matter, call).size();
     }
 
-    int appealSeats(Matter matter, Invocation call) {
-        return appealSeatsByRoll.computeIfAbsent(rollSize(matter, call), assumptions::appealSeats);
+    /** Arbiters that have left since the first draw still count. Otherwise its majority could cancel the appeal by leaving. */
+    int appealSeats(CourtCase open, Invocation call) {
+        int rollSize = Math.max(open.panel().rollSize(), rollSize(open.matter(), call));
+        return appealSeatsByRoll.computeIfAbsent(rollSize, assumptions::appealSeats);
     }
 
     /** The fewest seats for a case that opens now. Arbiters that cannot sit count too, because a party can cause that. */

@@ -16,8 +16,10 @@ import org.kingcobra.court.CourtSettings.CaseTerms;
  * handler fails.
  */
 final class ServiceDisputes {
-    /** An account can have this many open disputes of any size, even if other accounts have used up the quota. */
-    private static final int GUARANTEED_CASES = 8;
+    /** A client's first open disputes need no quota if they are short, so the other clients of its party cannot use up its time to claim. */
+    private static final int GUARANTEED_CASES = 64;
+
+    private static final int GUARANTEED_EVIDENCE_BYTES = 1 << 10;
 
     private record Delivery(long caseNumber, String owner) {}
 
@@ -29,6 +31,7 @@ final class ServiceDisputes {
     /** Counts each dispute until its verdict is delivered. */
     private final EvidenceQuota quota;
 
+    private final ServiceMap<ClientId, Integer> openCounts;
     private final ServiceMap<Long, Verdict> undelivered;
 
     ServiceDisputes(Definition service, Members members, TrackRecords records, Fees fees) {
@@ -37,6 +40,7 @@ final class ServiceDisputes {
         this.records = records;
         this.fees = fees;
         quota = new EvidenceQuota(service, "open-evidence", members.storage());
+        openCounts = service.map("open-disputes", ClientId.class, Integer.class);
         undelivered = service.map("undelivered-verdicts", Long.class, Verdict.class);
         service.timer(Delivery.class, this::deliver);
     }
@@ -61,14 +65,23 @@ final class ServiceDisputes {
                 ask.evidence(),
                 Optional.empty());
         ClientId account = quota.add(number, matter);
-        boolean isGuaranteed =
-                quota.casesOf(account).limit(GUARANTEED_CASES + 1).count() <= GUARANTEED_CASES;
+        boolean isGuaranteed = ask.evidence().size() <= GUARANTEED_EVIDENCE_BYTES
+                && openCounts.getOrDefault(call.client(), 0) < GUARANTEED_CASES;
         call.require(
-                isGuaranteed || !quota.isExceeded(account), CourtStatus.COURT_FULL, CourtReason.DISPUTES_FULL.with());
+                isGuaranteed || !quota.isExceeded(account),
+                CourtStatus.COURT_FULL,
+                CourtReason.DISPUTES_FULL.with(GUARANTEED_EVIDENCE_BYTES, GUARANTEED_CASES));
+        count(call.client(), 1);
         CourtRules rules = members.rules();
         CaseTerms terms = new CaseTerms(rules.feePerSeat(), rules.responseTimeFor(ask.responseTime()));
         String owner = call.callerName().orElseThrow();
         return new Claim(number, matter, Optional.empty(), Optional.empty(), terms, owner, ask.allowsSplit());
+    }
+
+    private void count(ClientId claimant, int change) {
+        if (openCounts.update(claimant, 0, open -> open + change) == 0) {
+            openCounts.remove(claimant);
+        }
     }
 
     void settle(CourtCase open, Verdict verdict, Verdict.Outcome countsAs, String owner, Invocation call) {
@@ -83,9 +96,11 @@ final class ServiceDisputes {
         return service.invocation(call.ordered().as(open.matter().claimant()), call.context());
     }
 
+    /** The timer's client is the claimant. */
     private void deliver(Delivery delivery, Invocation call) {
         quota.remove(delivery.caseNumber);
         Verdict verdict = undelivered.remove(delivery.caseNumber).orElseThrow();
+        count(call.client(), -1);
         call.deliver(delivery.owner, new Disputes.Decided(verdict));
     }
 }

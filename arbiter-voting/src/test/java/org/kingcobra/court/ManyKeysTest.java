@@ -112,7 +112,7 @@ class ManyKeysTest {
         Client first = member("eve 1");
         Client second = member("eve 2");
         long oldest = first.call(accuse);
-        IntStream.range(0, 7).forEach(i -> first.call(accuse));
+        fillQuota(first, accuse);
         assertRefused(CourtStatus.COURT_FULL, second, accuse);
 
         accused.call(new Concede(oldest));
@@ -120,7 +120,29 @@ class ManyKeysTest {
         second.call(accuse);
         assertRefused(CourtStatus.COURT_FULL, first, accuse);
 
-        IntStream.range(0, 8).forEach(i -> buyer.call(accuse)); // Nothing remains free.
+        buyer.call(accuse);
+    }
+
+    @Test
+    void aFellowCustomerCannotGetAShortClaimRefused() {
+        Client accused = market.client("sam");
+        Accuse brief = new Accuse(accused.id(), "digest");
+        Client stager = member("eve 1");
+        Client honest = member("eve 2");
+        fillQuota(stager, new Accuse(accused.id(), "x".repeat(CourtLimits.EVIDENCE_BYTES)));
+        fillQuota(stager, brief);
+
+        long oldest = honest.call(brief);
+        IntStream.range(1, 64).forEach(i -> honest.call(brief));
+        assertRefused(CourtStatus.COURT_FULL, honest, brief);
+        accused.call(new Concede(oldest));
+        market.harness.advance(Duration.ofSeconds(1));
+        honest.call(brief);
+    }
+
+    private static void fillQuota(Client claimant, Accuse accuse) {
+        assertTrue(IntStream.range(0, 100)
+                .anyMatch(i -> claimant.submit(accuse).join().is(CourtStatus.COURT_FULL)));
     }
 
     @Test

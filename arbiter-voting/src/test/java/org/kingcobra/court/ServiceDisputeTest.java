@@ -335,14 +335,19 @@ class ServiceDisputeTest {
     }
 
     @Test
-    void verdictStandsIfTooFewArbitersRemainForItsAppeal() {
+    void arbitersThatLeaveDoNotCancelAnAppeal() {
         long number = complain(false);
         drawPanel(number);
+        vote = Vote.REJECT;
         court.run();
-        dismissAll();
-        assertRefused(CourtStatus.NOT_ENOUGH_ARBITERS, carrier.client, new Appeal(number));
-        court.pass(RESPONSE);
-        assertSettledOnce(Outcome.UPHELD, 95, 0);
+        court.openCase(number).panel().ballots().stream()
+                .limit(4)
+                .forEach(ballot -> court.authority.call(new Dismiss(ballot.arbiter())));
+        vote = Vote.UPHOLD;
+        shipper.client.call(new Appeal(number));
+        court.run();
+        court.pass(Duration.ofDays(1));
+        assertEquals(List.of(new Settled("truck 7", Outcome.UPHELD, shipper.key)), settled);
     }
 
     @Test

@@ -65,7 +65,8 @@ public final class ClientRequests {
     public record RevokeClient(ClientId client) implements Command<Done> {}
 
     /**
-     * Gives a client a new key. The client keeps its id, its state and its sanctions, and the old key can do nothing afterwards.
+     * Gives a client a new key. The client keeps its id, its state and its sanctions, and the old key can send nothing afterwards.
+     * After the client's own rotation, it still signs for coins that it has reserved, until their deadline (docs/explanation/ledger.md).
      * The client's current key may send it. With {@link KeyRecovery#BY_PARTY}, so may the party and its recovery registrars.
      *
      * @param client the client's id

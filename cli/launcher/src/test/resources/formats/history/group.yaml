@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 33dc8da522b02e4e45bc8f975ce2cd1c0c42e1dc5ced225321ac7d2ae3d5c057
+group: 5fc5e06c09551554ee9988148b8b503e452763315dd1a6c658380c42af44c069
 replicas:
-  0: localhost:23001
+  0: localhost:25001
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 005ebb63414f8154981c046e954b99997a43aae3ce2306d36880d104de203e9d
-  authority: 3d4f05bd39db658bfb1859b968ce4f685c29fedf0ed38ceccce5ef8f6ab2b25c
+  nonce: 413f3e32858e1a1a22a6a7fe301c7cff7a43aae3ce2306d36880d104de203e9d
+  authority: c85aa8ad1d1177ed9f05d8709b1dc7812c3aff7812b66835a16d3ec932304f18
   keys:
-    0: 7f1d4e9bb0d5a38626938d0a6205377c8fc7df73dc8d53d66ae6c220c6c265ee
+    0: 3f14d5c61d2e6d808a8e653d38257d77fd650956f994af70e4311cee11a738dc
   parties: acme
   operators: acme
 rules:

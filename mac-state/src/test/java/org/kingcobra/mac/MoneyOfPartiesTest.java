@@ -146,6 +146,21 @@ class MoneyOfPartiesTest {
     }
 
     @Test
+    void aSuspendedPartySpendsNothingThroughAnAccomplice() {
+        Spend free = new Spend(new CoinId(3), 0, bolt.id());
+        Redeem slip = new Redeem(PaymentSlip.sign(bolt.groupId(), CLERK, free, Trades.DEADLINE));
+        assertThrows(MoreApprovalsNeededException.class, () -> new GroupAuthority(bolt).suspend("cedar"));
+        new GroupAuthority(group.client("acme")).suspend("cedar");
+
+        assertRefused(LedgerStatus.SIGNER_REVOKED, bolt, slip);
+        assertRefused(
+                LedgerStatus.SIGNER_REVOKED,
+                bolt,
+                new Commit(JointTransaction.of(bolt.groupId(), List.of(Trades.paying(CLERK, free, 10)))
+                        .signUnchecked(CLERK)));
+    }
+
+    @Test
     void aRevokedKeySignsAwayOnlyTheCoinsThatItHasReserved() {
         Spend reserved = group.client(CLERK)
                 .call(new OpenEscrow(CLERK.id(), 10, Trades.DEADLINE))

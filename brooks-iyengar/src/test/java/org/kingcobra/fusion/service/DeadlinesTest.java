@@ -307,6 +307,20 @@ class DeadlinesTest {
     }
 
     @Test
+    void theOwnChannelsOfASensorCannotGetItsReadingsForAServiceRefused() {
+        group.service(Definition.class).space().journal().storage().limitTo(30_000);
+        assertThrows(
+                RefusedException.class,
+                () -> IntStream.range(0, 1_000).forEach(i -> gateway.call(new CreateChannel("room-" + i, rules(3)))));
+        for (int second = 0; second < 20; second++) {
+            send(OVEN, second, 4, 4);
+            run(1);
+        }
+        run(10);
+        assertEquals(20, heard.size());
+    }
+
+    @Test
     void unheardRoundsFillOnlyTheQuotaOfTheirOwner() {
         var unused = group.expectingFailures();
         group.service(Definition.class).space().journal().storage().limitTo(300_000);

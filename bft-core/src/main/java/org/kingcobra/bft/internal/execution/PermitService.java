@@ -26,6 +26,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.governance.PermitTable;
+import org.kingcobra.bft.internal.governance.PermitTable.Reserve;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.membership.Configuration;
@@ -243,6 +244,7 @@ final class PermitService {
         boolean isUnused =
                 permits.find(key).isEmpty() && state.space.journal().storage().heldBy(key) == 0;
         require(isUnused && !isOfGroup(key), CoreReason.KEY_NOT_NEW.with());
+        Reserve recovery = governs(call, old.party()) ? Reserve.RECOVERY_BY_PARTY : Reserve.RECOVERY_BY_REGISTRAR;
         permits.put(
                 new Permit(
                         old.client(),
@@ -254,7 +256,7 @@ final class PermitService {
                         isOwn ? old.issuer() : keyOf(call),
                         isOwn ? old.batch() : call.ordered().sequence(),
                         old.replacements() + 1),
-                /* isRecovery= */ !isOwn);
+                isOwn ? Reserve.ORDINARY : recovery);
     }
 
     private PermitPage drop(DropPermits request, Invocation call) {

@@ -41,12 +41,27 @@ public final class PermitTable {
 
     private static final int KEY_BYTES = 96;
 
-    private static final int RESERVE_PARTS = 8;
     private static final int LISTED_MAX = 128;
     private static final int SCANNED_MAX = 4_096;
     private static final int SCAN_STEPS = 32;
     private static final int CACHE_SLOTS = 1 << 10;
     private static final RecordCodec<Permit> CODEC = RecordCodec.of(Permit.class);
+
+    /**
+     * How much of a party's quota a change must leave free. No flood of sign-ups or rotations keeps a registrar from replacing
+     * lost keys, and no thief of a registrar's key keeps the party from it.
+     */
+    public enum Reserve {
+        ORDINARY(2),
+        RECOVERY_BY_REGISTRAR(1),
+        RECOVERY_BY_PARTY(0);
+
+        private final int sixteenths;
+
+        Reserve(int sixteenths) {
+            this.sixteenths = sixteenths;
+        }
+    }
 
     private record Cached(ClientId key, Optional<Permit> permit, long generation) {}
 
@@ -159,18 +174,17 @@ public final class PermitTable {
 
     /** Stores a record, and refuses the command if that exceeds the quota of the client's party. */
     public void put(Permit next) {
-        put(next, /* isRecovery= */ false);
+        put(next, Reserve.ORDINARY);
     }
 
-    /** Only a recovery may use the last part of the quota, so no flood of sign-ups or rotations keeps a party from replacing lost keys. */
-    public void put(Permit next, boolean isRecovery) {
+    public void put(Permit next, Reserve kept) {
         Optional<Permit> old = find(next.client());
         long growth = bytesOf(next) - old.map(PermitTable::bytesOf).orElse(0L);
         boolean keepsAccount = old.map(PermitTable::accountOf).equals(Optional.of(accountOf(next)));
         // A full store must not stop a handover of the group, which has no payer.
         if ((growth > 0 || !keepsAccount) && journal.work().payer().isPresent()) {
             accountOf(next).ifPresent(account -> {
-                long reserve = isRecovery ? 0 : quota.heldBy(account) / RESERVE_PARTS;
+                long reserve = quota.heldBy(account) * kept.sixteenths / 16;
                 quota.require(account, reserve + (keepsAccount ? growth : bytesOf(next)), growth, Mount.FIRST_VERSION);
             });
         }

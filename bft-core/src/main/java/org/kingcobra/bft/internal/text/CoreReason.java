@@ -119,7 +119,8 @@ public enum CoreReason implements Reason {
     INVALID_KEY_PROOF("the new key has not signed a proof for this group and the client's id, which is its first key"),
     KEY_OF_OTHER_PARTY("the key belongs to another party: generate a new one"),
     INVALID_USER_REQUEST("expected a request that the user has signed for this group and portal: check its signer"),
-    KEY_REPLACED("this key has been replaced: use the client's current key"),
+    KEY_REPLACED(
+            "this key has been replaced: use the client's current key, or have the party replace that one if it is a thief's"),
     KEY_NOT_NEW("the group has seen the new key before: generate another one"),
     GOVERNING_KEY("the key belongs to the group: replace it with 'kingcobra govern renew', 'authority' or 'replace'"),
     CLIENT_REVOKED("this client was revoked: only its party's own key can permit it again"),

@@ -337,6 +337,18 @@ class PermitServiceTest {
     }
 
     @Test
+    void aStolenRecoveryRegistrarLeavesItsPartyRoomToRecoverTheVictim() {
+        group.unwrap(BatchExecutor.class).storage().limitTo(8 << 10);
+        appoint("desk", Role.RECOVERY_REGISTRAR);
+        assertTrue(IntStream.range(0, 100)
+                .anyMatch(i -> group.client("desk")
+                        .submit(replacing("ada", "thief " + i))
+                        .join()
+                        .is(CoreStatus.STORAGE_QUOTA_EXHAUSTED)));
+        call("acme", replacing("ada", "next"));
+    }
+
+    @Test
     @Tag("full")
     void aPartyHasTwentyThousandCustomers() {
         for (List<Integer> some :

@@ -49,7 +49,7 @@ enum Verb {
     FUSE("CHANNEL [ROUND]", "show the newest fused result, or that of ROUND"),
     EXCLUDE("CHANNEL SENSOR", "fuse your channel without a sensor"),
     INCLUDE("CHANNEL SENSOR", "let an excluded sensor count again"),
-    HALF_WIDTH("CHANNEL HALF_WIDTH", "change your channel's half-width, such as 0.5 or 0.5+2%"),
+    HALF_WIDTH("CHANNEL HALF_WIDTH", "change your channel's half-width, such as 0.5, or a percentage"),
     CALL("NAME [JSON]", "send a command or query to a typed service"),
     QUERY("NAME [JSON]", "send a query to a typed service"),
     DESCRIBE("[NAME]", "describe the requests and events of typed services"),

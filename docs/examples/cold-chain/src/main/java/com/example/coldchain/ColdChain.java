@@ -42,6 +42,7 @@ public final class ColdChain {
 
     public static final Duration CLAIM_WINDOW = Duration.ofDays(2);
     public static final CloseRule ROUNDS = new CloseRule(Duration.ofMinutes(1), /* grace= */ Duration.ofMinutes(15));
+    static final String INCOMPLETE = ", but rounds are still open: track the shipment after their grace, and vote only then";
     private static final BigDecimal PROBE_ACCURACY_CELSIUS = new BigDecimal("0.5");
     private final ServiceMap<Long, Shipment> shipments;
     private final Disputes<Dispute> claims;
@@ -111,7 +112,7 @@ public final class ColdChain {
         Log log = change(id, Stage.DISPUTED, call).log();
         String summary = log.minutes() + " minutes, peak " + log.peakCelsius().map(BigDecimal::toPlainString).orElse("unknown") + ", faulty " + log.faultyProbes();
         String question = (isByCarrier ? "Does shipment " + id + " lack proof that it was" : "Was shipment " + id) + " late, lost or spoiled in transit?";
-        return claims.open(call, new Dispute(id, isByCarrier), isByCarrier ? shipper : carrier, question, summary + "\n" + complaint);
+        return claims.open(call, new Dispute(id, isByCarrier), isByCarrier ? shipper : carrier, question, summary + (hasHeard(id, Stage.CONFIRMED, call) ? "" : INCOMPLETE) + "\n" + complaint);
     }
 
     private void award(Dispute dispute, int percent, Invocation call) {
@@ -140,14 +141,13 @@ public final class ColdChain {
 
     /** The carrier gets nothing until this service has heard all rounds of the trip. */
     private void settleWhenHeard(Settle due, Invocation call) {
-        long id = due.shipment();
-        if (!due.stages().contains(get(id).stage())) { return; }
-        Instant end = get(id).since().getOrDefault(Stage.DELIVERED, call.now()).truncatedTo(ChronoUnit.MINUTES);
-        if (due.carriersPart() == 0 || call.call(new HasHeardRounds(Long.toString(id), end))) {
-            settle(id, due.carriersPart(), call);
-        } else {
-            call.after(Duration.ofMinutes(1), due);
-        }
+        if (!due.stages().contains(get(due.shipment()).stage())) { return; }
+        if (due.carriersPart() == 0 || hasHeard(due.shipment(), Stage.DELIVERED, call)) { settle(due.shipment(), due.carriersPart(), call); }
+        else { call.after(Duration.ofMinutes(1), due); }
+    }
+
+    private boolean hasHeard(long id, Stage end, Invocation call) {
+        return call.call(new HasHeardRounds(Long.toString(id), get(id).since().getOrDefault(end, call.now()).truncatedTo(ChronoUnit.MINUTES)));
     }
 
     private void settle(long id, long carriersPart, Invocation call) {

@@ -228,7 +228,23 @@ class BacklogTest {
         group.advance(ColdChain.CLAIM_WINDOW);
         Matter matter = carrier.call(new CourtCommands.LookUpCase(carrier.call(new Claim(id, "All is fine.")))).matter();
         assertEquals("Does shipment 1 lack proof that it was late, lost or spoiled in transit?", matter.subject());
-        assertEquals("1 minutes, peak 10, faulty []\nAll is fine.", matter.evidenceText());
+        assertEquals("1 minutes, peak 10, faulty []" + ColdChain.INCOMPLETE + "\nAll is fine.", matter.evidenceText());
+    }
+
+    @Test
+    void theEvidenceSaysIfASilentProbeStillHoldsBackARound() {
+        List<Long> ids = List.of(pickUp(), pickUp());
+        ids.forEach(id -> carrier.call(new Deliver(id)));
+        ids.forEach(this::reportHeat);
+        group.advance(Duration.ofMinutes(1));
+        ids.forEach(id -> shipper.call(new Confirm(id)));
+        assertEquals("0 minutes, peak unknown, faulty []" + ColdChain.INCOMPLETE + "\nThawed.", evidenceOfClaim(ids.get(0)));
+        group.advance(Duration.ofMinutes(16));
+        assertEquals("1 minutes, peak 10, faulty []\nThawed.", evidenceOfClaim(ids.get(1)));
+    }
+
+    private String evidenceOfClaim(long id) {
+        return shipper.call(new CourtCommands.LookUpCase(shipper.call(new Claim(id, "Thawed.")))).matter().evidenceText();
     }
 
     @Test
