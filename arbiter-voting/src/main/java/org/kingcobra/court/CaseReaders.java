@@ -37,7 +37,7 @@ final class CaseReaders {
         Set<ClientId> readers = new TreeSet<>();
         for (ClientId side : open.matter().sides()) {
             readers.add(side);
-            call.ownerOf(side).map(call.parties()::get).ifPresent(readers::add);
+            call.ownerOf(side).map(party -> call.parties().get(party)).ifPresent(readers::add);
         }
         open.panels().forEach(panel -> panel.ballots().forEach(ballot -> readers.add(ballot.arbiter())));
         Set<ClientId> before = new TreeSet<>(readersByCase.getOrDefault(number, new Readers(List.of())).ids);
