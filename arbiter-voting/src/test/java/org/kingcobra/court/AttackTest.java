@@ -163,7 +163,7 @@ class AttackTest {
         Party asker = court.party("asker", 100);
         RequestId request = puppet.buy(court.seller("seller", 100), GOOD);
         court.harness.service(Park.class).storage.limitTo(1);
-        IntStream.range(0, 31).forEach(i -> puppet.client.call(new Accuse()));
+        IntStream.range(0, 64).forEach(i -> puppet.client.call(new Accuse()));
         assertRefused(CourtStatus.COURT_FULL, puppet.client, new Accuse());
 
         puppet.dispute(request);

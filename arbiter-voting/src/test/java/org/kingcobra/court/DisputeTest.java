@@ -186,7 +186,7 @@ class DisputeTest {
     }
 
     @Test
-    void courtDoesNotAppealForAnAbsentSellerIfTooFewArbitersRemain() {
+    void appealOfAnAbsentSellerWaitsIfTooFewArbitersRemain() {
         IntStream.range(5, 9).forEach(court::enrolHonest);
         long number = buyer.dispute(buyer.buy(seller, POOR));
         seller.litigant.step().join();
@@ -195,6 +195,10 @@ class DisputeTest {
         IntStream.range(0, 9).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
 
         court.pass(RESPONSE);
+        assertEquals(CourtCase.Phase.WAITING, court.openCase(number).phase());
+        IntStream.range(9, 15).forEach(court::enrolHonest);
+        court.pass(Duration.ofDays(1));
+        court.run();
         assertEquals(Outcome.UPHELD, court.outcome(number));
     }
 
