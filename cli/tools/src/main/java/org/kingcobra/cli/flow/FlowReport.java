@@ -144,22 +144,17 @@ final class FlowReport {
         List<String> peers = graph.parties().stream()
                 .filter(party -> !exempt.contains(party))
                 .toList();
-        List<FlowAnomaly<String>> found = Stream.of(FlowAnomaly.Measure.values())
-                .flatMap(measure -> FlowAnomaly.among(graph, peers, measure).stream())
-                .toList();
+        List<FlowAnomaly<String>> found = FlowAnomaly.among(graph, peers);
         found.forEach(anomaly -> marked.add(anomaly.party()));
         add(
                 "Anomalies",
-                "Parties that return or keep far more money than the others. Statistics, not proof.",
+                "Parties that pass far more of their turnover around a ring than their peers. Statistics, not proof.",
                 Map.of("found", found.size()),
-                "party, measure, percent, median percent, score",
+                "party, ring, percent, median percent, score",
                 found.stream()
                         .map(anomaly -> List.of(
                                 anomaly.party(),
-                                anomaly.measure()
-                                        .name()
-                                        .toLowerCase(Locale.ROOT)
-                                        .replace('_', ' '),
+                                anomaly.ring(),
                                 BigDecimal.valueOf(anomaly.sharePpm() / 1_000, 1),
                                 BigDecimal.valueOf(anomaly.medianPpm() / 1_000, 1),
                                 BigDecimal.valueOf(anomaly.scoreThousandths(), 3))));

@@ -10,7 +10,12 @@ import org.kingcobra.cli.UsageException;
 
 /** The conditions of {@code --where}. A row must meet all of them. */
 record RowFilter(List<Condition> conditions) {
-    record Condition(int column, Pattern value, boolean isNegated) {}
+    record Condition(String text, int column, Pattern value, boolean isNegated) {
+        /** A row that is too short for the condition meets it. */
+        boolean excludes(TableRow row) {
+            return column < row.cells().size() && value.matcher(row.cell(column)).matches() == isNegated;
+        }
+    }
 
     static RowFilter of(List<String> where, Table table) throws UsageException {
         List<Condition> conditions = new ArrayList<>();
@@ -30,7 +35,7 @@ record RowFilter(List<Condition> conditions) {
                     .splitToStream(text.substring(equals + 1))
                     .map(Pattern::quote)
                     .collect(Collectors.joining(".*"));
-            conditions.add(new Condition(column, Pattern.compile(pattern, Pattern.DOTALL), isNegated));
+            conditions.add(new Condition(text, column, Pattern.compile(pattern, Pattern.DOTALL), isNegated));
         }
         return new RowFilter(conditions);
     }
@@ -44,14 +49,7 @@ record RowFilter(List<Condition> conditions) {
         return conditions.stream().anyMatch(condition -> condition.column() == column && !condition.isNegated());
     }
 
-    /** A row that is too short for a condition meets it. */
     boolean accepts(TableRow row) {
-        for (Condition condition : conditions) {
-            if (condition.column() < row.cells().size()
-                    && condition.value().matcher(row.cell(condition.column())).matches() == condition.isNegated()) {
-                return false;
-            }
-        }
-        return true;
+        return conditions.stream().noneMatch(condition -> condition.excludes(row));
     }
 }

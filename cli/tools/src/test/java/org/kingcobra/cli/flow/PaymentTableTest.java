@@ -52,6 +52,9 @@ class PaymentTableTest {
             payer,payee,amount/a,b,1e19                     | use a larger unit
             payer,payee,amount/Total,,15                    | expected an id
             payer,payee,amount/a,NULL,1                     | expected an id
+            payer,payee,amount/a,NA,1                       | expected an id
+            payer,payee,amount/None,b,1                     | expected an id
+            payer,payee,amount/a,nan,1                      | expected an id
             payer,payee,amount/7,8.0,1                      | expected an id
             payer,payee,amount,time/a,b,1,1767225600000     | or Unix seconds
             payer,payee,amount,time/a,b,1,2026-01-01/a,b,1,7 | or Unix seconds
@@ -73,6 +76,7 @@ class PaymentTableTest {
             payer,payee,amount,time/a,b,1,2026-01-01 | --from=1767225600000 | give a date
             payer,payee,amount/a,b,1                 | --payee-column=payer | two roles
             payer,payee,amount/a,b,1                 | --where=payer=c      | no row matches
+            payer,payee,amount,way/a,b,1,in/b,a,1,out | --where=way!=Out    | "way!=Out" excludes no row
             payer,payee,amount/a,b,1/Acme, Inc,b,9   | --where=payee=b      | expected 3 cells
             tea:buy:#ff1f984d-ab18-4e69-9a3b-85ddd3c2cce7:10 - b,s - (b,s)# | --where=payer=b | need a table
             """)

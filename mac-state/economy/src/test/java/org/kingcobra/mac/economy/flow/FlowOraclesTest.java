@@ -11,7 +11,6 @@ import com.google.common.collect.Maps;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
@@ -20,7 +19,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.kingcobra.bft.model.Rational;
-import org.kingcobra.mac.economy.flow.FlowAnomaly.Measure;
 import org.kingcobra.mac.economy.flow.GainCycles.Exchange;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
 import org.kingcobra.mac.economy.flow.PovertyProgramme.Plan;
@@ -209,33 +207,6 @@ class FlowOraclesTest {
                         .cycles()
                         .get(0)
                         .gain());
-    }
-
-    @Test
-    void washTradersAndHoardersStandOut() {
-        MoneyFlowGraph<String> graph = graph("a b 100,b c 100,c d 100,d e 100,e a 10,a b 900,b a 900");
-        Function<Measure, Set<String>> found = measure ->
-                Set.copyOf(Lists.transform(FlowAnomaly.among(graph, graph.parties(), measure), FlowAnomaly::party));
-        assertEquals(Set.of("a", "b"), found.apply(Measure.ROUND_TRIP));
-        assertEquals(Set.of("e"), found.apply(Measure.RETENTION));
-        assertEquals(List.of(), FlowAnomaly.among(graph, List.of("b", "c", "d", "e"), Measure.RETENTION));
-    }
-
-    @Test
-    void fewHonestPartiesOfVeryUnequalSizeAreAnomalies() {
-        Random random = new Random(1);
-        MoneyFlowGraph.Builder<Integer> builder = MoneyFlowGraph.builder();
-        for (int i = 0; i < 8_000; i++) {
-            builder.add(
-                    (int) StrictMath.pow(1_000, random.nextDouble()),
-                    (int) StrictMath.pow(1_000, random.nextDouble()),
-                    1 + random.nextInt(100));
-        }
-        MoneyFlowGraph<Integer> graph = builder.build();
-        for (Measure measure : Measure.values()) {
-            int found = FlowAnomaly.among(graph, graph.parties(), measure).size();
-            assertTrue(found < graph.parties().size() / 20, measure + " flags " + found);
-        }
     }
 
     @Test
