@@ -28,7 +28,7 @@ import org.kingcobra.bft.internal.determinism.ReleaseHistory;
 /** Which edits of an application count as changed service code. */
 @Tag("full")
 class ChangedCodeTest {
-    private static final String ID = "d18bf0c96169144f";
+    private static final String ID = "980e2e7aa4552c07";
 
     private static final Map<String, String> SOURCES = Map.of(
             "bank.App",
@@ -69,6 +69,24 @@ class ChangedCodeTest {
             "library.Maths",
             "package library; public class Maths { public static long round() { return 21; } }");
 
+    /** A service whose handler answers with an expression, and whose class has further members. */
+    private static final String SHOP = """
+            package shop;
+            import java.util.*;
+            import org.kingcobra.bft.*;
+            import org.kingcobra.bft.service.*;
+            public class Shop {
+                public record Ask() implements Command<String> {}
+                Shop(Definition service) { service.command(Ask.class, (ask, call) -> "" + (ANSWER)); }
+                MEMBERS
+                public static Mount mount() { return Services.mount(Shop::new); }
+            }
+            class Plan {
+                static final List<Integer> FEES = new ArrayList<>();
+                Plan(int fee) { FEES.add(fee); }
+            }
+            """;
+
     @TempDir
     Path folder;
 
@@ -92,6 +110,50 @@ class ChangedCodeTest {
         String[] words = {"cf", jar.toString(), "-C", classes.toString(), first, "-C", classes.toString(), second};
         assertEquals(0, ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, words));
         return jar.toUri().toURL();
+    }
+
+    private Path compileShop(String answer, String members) throws IOException {
+        return SourceCompiler.compile(
+                Files.createTempDirectory(folder, "release"),
+                Map.of("shop.Shop", SHOP.replace("ANSWER", answer).replace("MEMBERS", members)));
+    }
+
+    private ReleaseHistory startShop(ReleaseHistory history, URL classes)
+            throws IOException, ReflectiveOperationException {
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {classes}, getClass().getClassLoader())) {
+            Mount mount =
+                    (Mount) loader.loadClass("shop.Shop").getMethod("mount").invoke(null);
+            return history.afterStart(0, List.of(mount));
+        }
+    }
+
+    private void assertRefused(String changed, ReleaseHistory history, URL classes) {
+        String message = assertThrows(GroupStartException.class, () -> startShop(history, classes))
+                .toString();
+        assertTrue(message.contains("changed in " + changed + ", but"), message);
+    }
+
+    /** The last row is what Kotlin compiles an {@code object} to. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Plan.FEES | static Plan gold = new Plan(500); | shop.Shop
+            A.f() | static class A { static { new Plan(500); } static Object f() { return Plan.FEES; } } | shop.Shop$A
+            Optional.of(1).map(A::f) | static class A { static { new Plan(500); } static Object f(int n) { return Plan.FEES; } } | shop.Shop$A
+            B.f() | static class A { static { new Plan(500); } } static class B extends A { static Object f() { return Plan.FEES; } } | shop.Shop$A
+            B.all | static class A { static { new Plan(500); } } static class B extends A { static Object all = Plan.FEES; } | shop.Shop$A
+            (A.n = 1) + "" + Plan.FEES | static class A { static int n; static Plan gold = new Plan(500); } | shop.Shop$A
+            new A() {}.f() | interface A { Plan GOLD = new Plan(500); default Object f() { return Plan.FEES; } } | shop.Shop$A
+            Plan.FEES | static Object a = A.f(); static class A { static Plan gold = new Plan(500); static int f() { return 0; } } | shop.Shop$A
+            A.INSTANCE.f() | static class A { static A INSTANCE = new A(); static Plan gold = new Plan(500); Object f() { return Plan.FEES; } } | shop.Shop$A
+            """)
+    void anEditOfAStaticInitializerIsRefused(String answer, String members, String changed) throws Exception {
+        ReleaseHistory history = startShop(
+                ReleaseHistory.EMPTY, compileShop(answer, members).toUri().toURL());
+        assertRefused(
+                changed,
+                history,
+                compileShop(answer, members.replace("500", "600")).toUri().toURL());
     }
 
     @Test
@@ -125,7 +187,7 @@ class ChangedCodeTest {
             high             | too high                                                               | -g
             21               | 99                                                                     | -g
             /* controller */ | static long t = System.nanoTime(); Runnable web() { return () -> {}; } | -parameters
-            /* unused */     | static Runnable main = () -> System.exit(1);                           | -g
+            /* unused */     | static void main() { Runnable exit = () -> System.exit(1); }           | -g
             """)
     void otherEditsKeepTheIdThatReplicasHaveStored(String old, String edited, String debug) throws Exception {
         assertEquals(

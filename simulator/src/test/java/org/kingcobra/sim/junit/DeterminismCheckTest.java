@@ -108,6 +108,7 @@ class DeterminismCheckTest {
             Math.random | f() | long f() { return (long) Math.random(); }
             System.nanoTime | Other.START | static class Other { static long START = System.nanoTime(); }
             System.getenv | ALL | static List<String> ALL = new ArrayList<>(); static { ALL.add(System.getenv("A")); }
+            System.getenv | B.f() | static class A { static { System.getenv("A"); } } static class B extends A { static int f() { return 0; } }
             toLowerCase | A.class | record A(List<B> all) {} record B(String s) { B { s = s.toLowerCase(); } }
             getBytes | A.class | sealed interface A {} record B(String s) implements A { B { s.getBytes(); } }
             new Date | a.f() | interface A { Object f(); } A a = new A() { public Object f() { return new Date(); } };
@@ -139,6 +140,7 @@ class DeterminismCheckTest {
             String.format(Locale.ROOT, "%d", 1) + "A".toLowerCase(Locale.US).toUpperCase(Locale.ENGLISH) + "%s".formatted(note) + new Random(note.n()).nextInt() |
             LocalDate.now(Clock.fixed(call.now(), ZoneOffset.UTC)) |
             A | static Object A = 1, B = Instant.now(); public static void main(String[] a) { Set.of(B, new Date()); }
+            A.f() | static class A { static long START = System.nanoTime(); static int f() { return 0; } }
             A.class | record A(UUID id) { A() { this(UUID.randomUUID()); } }
             Set.of(1, 2).contains(1) + "" + new TreeSet<>(Set.of(1, 2)) + Set.of(1, 2).stream().sorted().toList() |
             f() | Object f() { var all = new ArrayList<>(Set.of(1, 2)); all.sort(null); return all; }

@@ -45,31 +45,21 @@ final class CodeHashes {
         this.reached = reached;
     }
 
-    /** @param constraints the validation rules of requests, by class. They decide like code, but have no instructions */
-    SortedMap<String, Long> byClass(Map<String, String> constraints) {
+    /** @param others what counts besides the instructions, by class, such as the validation rules of requests */
+    SortedMap<String, Long> byClass(Map<String, ?> others) {
         TreeMultimap<String, Long> parts = TreeMultimap.create();
-        constraints.forEach((name, rules) -> parts.put(name, ServiceCode.hash(rules)));
+        others.forEach((name, other) -> parts.put(name, ServiceCode.hash(other.toString())));
         for (MethodCode code :
                 reached.sites().stream().map(CodeSite::code).distinct().toList()) {
             ClassNode owner = code.owner();
             String name = owner.name.replace('/', '.');
-            if (!initializesOnlyUnreadFields(code)) {
-                parts.put(name, hashOf(code));
-            }
+            parts.put(name, hashOf(code));
             if (!reached.instances(owner.name).isEmpty()) {
                 parts.put(name, ServiceCode.hash(owner.superName + owner.interfaces));
             }
         }
         return ImmutableSortedMap.copyOf(
                 Maps.transformValues(parts.asMap(), each -> ServiceCode.hash(each.toString())));
-    }
-
-    private boolean initializesOnlyUnreadFields(MethodCode code) {
-        return code.method().name.equals("<clinit>")
-                && reached.sitesOf(code)
-                                .filter(site -> site.instruction().getOpcode() >= 0)
-                                .count()
-                        == 1;
     }
 
     private long hashOf(MethodCode code) {

@@ -84,7 +84,11 @@ public final class DeterminismCheck {
                 .removeIf(name -> ClassFiles.STANDARD_SERVICE.matcher(name).lookingAt());
         DeterminismCheck walk = new DeterminismCheck(Scope.APPLICATION);
         walk.reach(service, declaring);
-        return new CodeHashes(walk.files, walk.reached).byClass(constraints);
+        // One initializer may make several releases, and so reach them all. The hashes without it tell which one runs.
+        SortedMap<String, Long> direct = new CodeHashes(walk.files, walk.reached).byClass(constraints);
+        walk.reached.addUnreadInitializers();
+        walk.held.follow();
+        return new CodeHashes(walk.files, walk.reached).byClass(direct);
     }
 
     /** As {@link #run(Mount)} for each service of a replica, except the standard ones and those that have passed. */

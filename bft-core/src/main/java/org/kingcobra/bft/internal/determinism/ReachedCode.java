@@ -41,6 +41,7 @@ final class ReachedCode {
     private final Map<AbstractInsnNode, CodeSite> sites = new LinkedHashMap<>();
     private final Queue<CodeSite> pending = new ArrayDeque<>();
     private final Set<String> decoded = new HashSet<>();
+    private final Set<String> initialized = new HashSet<>();
     private final SetMultimap<String, String> instancesByType = LinkedHashMultimap.create();
     private final SetMultimap<String, CodeSite> virtualCalls = LinkedHashMultimap.create();
     private final SetMultimap<String, CodeSite> readers = LinkedHashMultimap.create();
@@ -48,6 +49,7 @@ final class ReachedCode {
     private final SetMultimap<String, CodeSite> unreadInitializers = LinkedHashMultimap.create();
     private final SetMultimap<CodeSite, MethodCode> targets = LinkedHashMultimap.create();
     private final SetMultimap<MethodCode, CodeSite> callers = LinkedHashMultimap.create();
+    private boolean skipsUnreadInitializers = true;
 
     ReachedCode(ClassFiles files) {
         this.files = files;
@@ -159,12 +161,30 @@ final class ReachedCode {
                 }
             }
             pending.addAll(statement);
+            if (from != null) { // The class around a factory is often the application's main class or a controller.
+                initialize(code.owner().name, from);
+            }
         });
+    }
+
+    /** Adds the static initializers that the first use of a class runs: its own, and those of its supertypes. */
+    private void initialize(String name, @Nullable CodeSite from) {
+        if (initialized.add(name)) {
+            files.hierarchy(name).forEach(type -> addMethods(type.name, "<clinit>", from));
+        }
+    }
+
+    /** From now on, static initializers count in full, because that of an unread field may have side effects. */
+    void addUnreadInitializers() {
+        skipsUnreadInitializers = false;
+        pending.addAll(unreadInitializers.values());
+        unreadInitializers.clear();
     }
 
     /** A static field that the service never reads may belong to a main method or a test. */
     private boolean isUnreadInitializer(MethodCode code, FieldInsnNode field) {
-        return field.getOpcode() == Opcodes.PUTSTATIC
+        return skipsUnreadInitializers
+                && field.getOpcode() == Opcodes.PUTSTATIC
                 && code.method().name.equals("<clinit>")
                 && (code.owner().access & Opcodes.ACC_ENUM) == 0
                 && !readers.containsKey(files.nameOf(field));
@@ -196,10 +216,10 @@ final class ReachedCode {
         if (!files.isFollowed(name) || instancesByType.containsEntry(name, name)) {
             return;
         }
+        initialize(name, from);
         for (ClassNode type : files.hierarchy(name)) {
             instancesByType.put(type.name, name);
             if (files.isFollowed(type.name)) {
-                addMethods(type.name, "<clinit>", from);
                 virtualCalls.get(type.name).forEach(call -> link(call, name));
             } else {
                 type.methods.stream()
@@ -238,15 +258,17 @@ final class ReachedCode {
     }
 
     private void followField(CodeSite site, FieldInsnNode field) {
-        boolean isStatic = field.getOpcode() == Opcodes.GETSTATIC;
-        if ((isStatic || field.getOpcode() == Opcodes.GETFIELD) && files.isFollowed(field.owner)) {
+        if (!files.isFollowed(field.owner)) {
+            return;
+        }
+        if (field.getOpcode() == Opcodes.GETSTATIC || field.getOpcode() == Opcodes.GETFIELD) {
             readers.put(files.nameOf(field), site);
-            if (isStatic) {
-                pending.addAll(unreadInitializers.removeAll(files.nameOf(field)));
-                addMethods(files.ownerOf(field), "<clinit>", site);
-            }
-        } else if (files.isFollowed(field.owner)) {
+            pending.addAll(unreadInitializers.removeAll(files.nameOf(field)));
+        } else {
             writers.put(files.nameOf(field), site);
+        }
+        if (field.getOpcode() == Opcodes.GETSTATIC || field.getOpcode() == Opcodes.PUTSTATIC) {
+            initialize(files.ownerOf(field), site);
         }
     }
 

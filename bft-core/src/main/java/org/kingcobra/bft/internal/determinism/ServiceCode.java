@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.Digest;
  */
 public record ServiceCode(String service, int version, SortedMap<String, Long> hashes) {
     /** Raise this number when equal class files get other hashes. Otherwise replicas would refuse the library's upgrade. */
-    public static final int ALGORITHM = 1;
+    public static final int ALGORITHM = 2;
 
     /** The 16 hexadecimal digits by which a declaration names exactly this code. */
     public String id() {
