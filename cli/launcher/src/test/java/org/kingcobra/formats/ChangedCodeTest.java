@@ -156,6 +156,41 @@ class ChangedCodeTest {
                 compileShop(answer, members.replace("500", "600")).toUri().toURL());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            fees.csv | Shop.class.getResourceAsStream("/fees.csv") | ''
+            shop/fees | getClass().getResourceAsStream("fees") | ''
+            shop/data/my fees.csv | Plan.class.getResource("data/my fees.csv") | ''
+            fees.csv | Shop.class.getClassLoader().getResourceAsStream("fees.csv") | ''
+            fees.csv | FEES | static Object FEES = f("/fees.csv"); static Object f(String name) { return Shop.class.getResourceAsStream(name); }
+            fees.csv | List.of("/fees.csv").stream().map(this::f).toList() | @DeterminismExemption("constants") Object f(String name) { return Shop.class.getResource(name); }
+            shop/fees.properties | ResourceBundle.getBundle("shop.fees", Locale.ROOT).getString("gold") | ''
+            """)
+    void anEditOfANamedResourceIsRefused(String resource, String answer, String members) throws Exception {
+        Path classes = compileShop(answer, members);
+        URL unpacked = classes.toUri().toURL();
+        Path file = classes.resolve(resource);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "gold=500");
+        ReleaseHistory history = startShop(ReleaseHistory.EMPTY, unpacked);
+        assertEquals(history, startShop(history, jar(classes, "shop", resource)));
+        Files.writeString(file, "gold=600");
+        assertRefused("/" + resource, history, unpacked);
+        Files.delete(file);
+        assertRefused("/" + resource, history, unpacked);
+    }
+
+    @Test
+    void foldersAndOtherResourcesDoNotCount() throws Exception {
+        Path classes = compileShop("List.of(\"shop\", \"/shop\", \"\", \"/\", \"..\", \"5% + a:b\", \"messages\")", "");
+        URL unpacked = classes.toUri().toURL();
+        ReleaseHistory history = startShop(ReleaseHistory.EMPTY, unpacked);
+        Files.writeString(classes.resolve("shop/index.html"), "new");
+        Files.writeString(classes.resolve("messages.properties"), "new");
+        assertEquals(history, startShop(history, unpacked));
+        assertEquals(history, startShop(history, jar(classes, "shop", "messages.properties")));
+    }
+
     @Test
     void anEditOfReachedCodeIsRefusedWithItsClass() throws Exception {
         ReleaseHistory history = ReleaseHistory.EMPTY.afterStart(0, List.of(release("", "", "-g")));

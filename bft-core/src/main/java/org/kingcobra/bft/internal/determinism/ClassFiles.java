@@ -1,9 +1,15 @@
 package org.kingcobra.bft.internal.determinism;
 
+import com.google.protobuf.ByteString;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLDecoder;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -116,6 +122,34 @@ final class ClassFiles {
     private boolean isOfApplication(String name) {
         return !STANDARD_SERVICE.matcher(name).lookingAt()
                 && (isOwn(name) || locationsOf(name).anyMatch(serviceJars::contains));
+    }
+
+    /** The packages of the followed classes. Each ends with a slash, except the unnamed one. */
+    Stream<String> packages() {
+        return followed.stream()
+                .map(name -> name.substring(0, name.lastIndexOf('/') + 1))
+                .distinct();
+    }
+
+    /** The bytes of a resource; none if it is missing or a folder. */
+    ByteString resource(String name) {
+        for (ClassLoader loader : loaders) {
+            URL url = loader.getResource(name);
+            if (url != null && !isFolder(url)) {
+                try (InputStream file = loader.getResourceAsStream(name)) {
+                    return file == null ? ByteString.EMPTY : ByteString.readFrom(file);
+                } catch (IOException e) {
+                    throw new UncheckedIOException("cannot read " + url + ": install this release again", e);
+                }
+            }
+        }
+        return ByteString.EMPTY;
+    }
+
+    /** A class loader gives a listing for a folder on the disk, and no bytes for one in a jar. */
+    private static boolean isFolder(URL url) {
+        return url.getProtocol().equals("file")
+                && new File(URLDecoder.decode(url.getPath().replace("+", "%2B"), StandardCharsets.UTF_8)).isDirectory();
     }
 
     boolean isEnum(String name) {

@@ -3,12 +3,14 @@ package org.kingcobra.bft.internal.determinism;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.TreeMultimap;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
@@ -27,8 +29,9 @@ import org.objectweb.asm.tree.TypeInsnNode;
 import org.objectweb.asm.tree.VarInsnNode;
 
 /**
- * Hashes the instructions that a service reaches, class by class. Debug information, the order of methods and the
- * numbers of lambdas do not count, so neither a rebuild nor an edit of other methods changes a hash.
+ * Hashes the instructions that a service reaches, class by class, and the resources that it names. Debug information, the
+ * order of methods and the numbers of lambdas do not count, so neither a rebuild nor an edit of other methods changes a
+ * hash.
  *
  * <p>Replicas store these hashes. See {@link ServiceCode#ALGORITHM} before you change them, or what {@link ReachedCode}
  * reaches.
@@ -60,6 +63,35 @@ final class CodeHashes {
         }
         return ImmutableSortedMap.copyOf(
                 Maps.transformValues(parts.asMap(), each -> ServiceCode.hash(each.toString())));
+    }
+
+    /**
+     * The resources that a string constant names. The service may read them through a helper or a library, so every constant
+     * counts. {@link Hazard#RESOURCE} refuses other names.
+     */
+    Map<String, Long> byResource() {
+        Map<String, Long> hashes = new HashMap<>();
+        reached.sites().stream().flatMap(this::resourcesAt).distinct().forEach(name -> {
+            ByteString bytes = files.resource(name);
+            if (!bytes.isEmpty()) {
+                hashes.put("/" + name, ServiceCode.hash(bytes));
+            }
+        });
+        return hashes;
+    }
+
+    private Stream<String> resourcesAt(CodeSite site) {
+        if (site.signature().startsWith(Hazard.BUNDLE)) {
+            return reached.origins(site, 0).stream()
+                    .flatMap(origin -> origin.text().stream())
+                    .map(bundle -> bundle.replace('.', '/'))
+                    .flatMap(path -> Stream.of(path + ".properties", path + ".class"));
+        }
+        return site.text().stream()
+                .filter(name -> name.matches(".*[^/.]"))
+                .flatMap(name -> name.startsWith("/")
+                        ? Stream.of(name.substring(1))
+                        : Stream.concat(Stream.of(""), files.packages()).map(folder -> folder + name));
     }
 
     private long hashOf(MethodCode code) {

@@ -1,11 +1,13 @@
 package org.kingcobra.bft.internal.determinism;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 
 /** An instruction that a service reaches. It also stands for the value that the instruction produces. */
@@ -27,6 +29,13 @@ record CodeSite(MethodCode code, ValueFlow flow, AbstractInsnNode instruction) {
     boolean calls(Pattern signatures) {
         String signature = signature();
         return !signature.isEmpty() && signatures.matcher(signature).lookingAt();
+    }
+
+    /** The value of a string constant. */
+    Optional<String> text() {
+        return instruction instanceof LdcInsnNode constant && constant.cst instanceof String text
+                ? Optional.of(text)
+                : Optional.empty();
     }
 
     boolean isLambda() {

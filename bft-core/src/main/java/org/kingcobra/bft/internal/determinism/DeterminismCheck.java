@@ -88,7 +88,11 @@ public final class DeterminismCheck {
         SortedMap<String, Long> direct = new CodeHashes(walk.files, walk.reached).byClass(constraints);
         walk.reached.addUnreadInitializers();
         walk.held.follow();
-        return new CodeHashes(walk.files, walk.reached).byClass(direct);
+        CodeHashes all = new CodeHashes(walk.files, walk.reached);
+        return ImmutableSortedMap.<String, Long>naturalOrder()
+                .putAll(all.byClass(direct))
+                .putAll(all.byResource())
+                .buildOrThrow();
     }
 
     /** As {@link #run(Mount)} for each service of a replica, except the standard ones and those that have passed. */
@@ -204,7 +208,7 @@ public final class DeterminismCheck {
         }
         boolean isInObjectMethod = ObjectMethodCalls.isInObjectMethod(site);
         hazards.computeIfAbsent(signature, Hazard::of)
-                .filter(hazard -> !(isInObjectMethod && hazard.countsOnlyIfCalled()) && !hazard.isHarmless(site))
+                .filter(hazard -> !(isInObjectMethod && hazard.countsOnlyIfCalled()) && !hazard.isHarmless(site, reached))
                 .or(() -> isInObjectMethod || !isOwn(site) ? Optional.empty() : objectMethods.hazardAt(site))
                 .ifPresent(hazard -> report.add(
                         site,

@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.Currencies;
 import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.FieldInsnNode;
 
 /** The methods and fields of known libraries whose results differ between replicas, as patterns for their signatures. */
 enum Hazard {
@@ -131,11 +132,22 @@ enum Hazard {
     TABLES("uses tables that change with the Java version: use ASCII rules of your own", """
             java/lang/Character[.](isLetter|isAlphabetic|isDefined|getType|getName)
             java/time/.*[.](ofLocalized|getDisplayName)
+            """),
+    RESOURCE(
+            "reads a resource that the check for changed code cannot identify: name one resource with a constant, and"
+                    + " give a bundle only Locale.ROOT",
+            """
+            java/(lang/(Class|ClassLoader|Module)|net/URLClassLoader)[.]((get|getSystem|find)Resource|resources)
+            java/util/ResourceBundle.getBundle
+            com/google/common/io/Resources.getResource
             """);
+
+    static final String BUNDLE = "java/util/ResourceBundle.getBundle(";
 
     private static final Pattern PLAIN_FORMAT = Pattern.compile("(?:[^%]++|%[-#0-9$.]*[sbcxo%])*+");
     private static final Pattern NUMERIC_DATE = Pattern.compile("(?!.*MMM)(?:[uyMdHmsSXx\\W]|'[^']*')*");
     private static final Pattern FIXED_ZONE = Pattern.compile("(Z|UTC|GMT)?([-+][0-9:]+)?");
+    private static final Pattern SEVERAL_RESOURCES = Pattern.compile(".*([Rr]esources[(]|ResourceBundle[$]Control;)");
 
     private static final Pattern LISTED_CURRENCY = Pattern.compile(String.join("|", Currencies.codes()));
 
@@ -171,7 +183,7 @@ enum Hazard {
     }
 
     /** Whether the operands of a call, or the use of its result, make it safe. */
-    boolean isHarmless(CodeSite site) {
+    boolean isHarmless(CodeSite site, ReachedCode reached) {
         AbstractInsnNode call = site.instruction();
         ValueFlow flow = site.flow();
         String signature = MethodCode.signature(call);
@@ -188,9 +200,24 @@ enum Hazard {
                         && flow.sources(call, 0).stream()
                                 .allMatch(clock -> MethodCode.signature(clock).startsWith("java/time/Clock.fixed"));
             case SERIALIZATION -> site.code().method().name.equals("writeExternal"); // Only writeObject leads here.
+            case RESOURCE -> namesOneResource(site, reached);
             default -> false;
         };
         return isSafeHere || flow.isLogging(call) || (this != FILES && flow.isOnlyLogged(call));
+    }
+
+    /** A bundle for any other locale can fall back to the locale of the host. */
+    private static boolean namesOneResource(CodeSite call, ReachedCode reached) {
+        boolean isBundle = call.signature().startsWith(BUNDLE);
+        return !call.calls(SEVERAL_RESOURCES)
+                && reached.isAlways(call, isBundle ? 0 : call.operands() - 1, name -> name.text().isPresent())
+                && (!isBundle || reached.isAlways(call, 1, Hazard::isRootLocale));
+    }
+
+    private static boolean isRootLocale(CodeSite value) {
+        return value.instruction() instanceof FieldInsnNode field
+                && field.owner.equals("java/util/Locale")
+                && field.name.equals("ROOT");
     }
 
     private static boolean hasLocale(CodeSite scan) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +111,11 @@ final class ReachedCode {
             }
         }
         return origins.isEmpty() ? user.operand(position) : origins;
+    }
+
+    /** Whether all origins of a call's operand pass a test. Those of a method reference are unknown. */
+    boolean isAlways(CodeSite call, int position, Predicate<CodeSite> test) {
+        return !call.isLambda() && origins(call, position).stream().allMatch(test);
     }
 
     /** The instructions that return an object to a call. */

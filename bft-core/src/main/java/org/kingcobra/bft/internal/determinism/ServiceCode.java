@@ -9,7 +9,8 @@ import org.kingcobra.bft.model.Digest;
  * The application's code in one release of a service.
  *
  * @param version the newest version that the release declares
- * @param hashes of the parts of each class that the service reaches, by the name of the class
+ * @param hashes of the parts of each class that the service reaches, by the name of the class, and of each resource
+ *     that it names, by its absolute name
  */
 public record ServiceCode(String service, int version, SortedMap<String, Long> hashes) {
     /** Raise this number when equal class files get other hashes. Otherwise replicas would refuse the library's upgrade. */
@@ -21,9 +22,10 @@ public record ServiceCode(String service, int version, SortedMap<String, Long> h
     }
 
     static long hash(String text) {
-        return Digest.of(ByteString.copyFromUtf8(text))
-                .bytes()
-                .asReadOnlyByteBuffer()
-                .getLong();
+        return hash(ByteString.copyFromUtf8(text));
+    }
+
+    static long hash(ByteString bytes) {
+        return Digest.of(bytes).bytes().asReadOnlyByteBuffer().getLong();
     }
 }
