@@ -51,6 +51,8 @@ class DeterminismCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             the clock | LocalDate.now() |
+            ZipOutputStream | f(null) | int f(java.util.zip.ZipOutputStream out) { try { out.putNextEntry(new java.util.zip.ZipEntry("a")); } catch (Exception e) {} return 0; }
+            initialization vector | f(null) | int f(java.security.Key key) { try { javax.crypto.Cipher.getInstance("AES/GCM/NoPadding").init(1, key); } catch (Exception e) {} return 0; }
             a plain field | ++count | int count;
             the order of | new HashSet<>(List.of(Month.values())) |
             the text of | note.n() / 3.0 |
@@ -96,7 +98,7 @@ class DeterminismCheckTest {
                 .skip(1)
                 .takeWhile(line -> !line.isEmpty())
                 .toList();
-        assertEquals(23, rows.size(), "expected a case for each row");
+        assertEquals(25, rows.size(), "expected a case for each row");
         assertContains(
                 "| " + finder + " |",
                 rows.stream().filter(line -> line.contains(row)).findFirst().orElseThrow());

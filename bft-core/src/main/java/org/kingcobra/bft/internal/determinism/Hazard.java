@@ -1,9 +1,12 @@
 package org.kingcobra.bft.internal.determinism;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.Currencies;
+import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 
@@ -31,6 +34,14 @@ enum Hazard {
             kotlin/(random/Random.Default|uuid/Uuid.Companion.(random|generate)|.*Kt.shuffled?[(](?!.*Random;))
             org/kingcobra/bft/.*Identities.generate
             """),
+    ZIP_TIME(
+            "stamps an entry with the clock or the time zone of the host: call setTimeLocal on each entry, with a time"
+                    + " in the years 1981 to 2099",
+            "java/util/(zip/Zip|jar/Jar)OutputStream.(putNextEntry|<init>.*/Manifest;)"),
+    CIPHER(
+            "can choose a random initialization vector or padding: pass a parameter spec with a unique vector from the"
+                    + " command, or encrypt in the client",
+            "javax/crypto/Cipher.init[(]"),
     THREADS("depends on threads: do the work in the handler, or later with call.after(...)", """
             java/lang/Thread([$].*)?[.](?!currentThread|interrupt[(]|getContextClassLoader)
             java/util/(Timer[.]|concurrent/([A-Za-z]*Executor|ForkJoin|StructuredTask|TimeUnit.sleep|locks/LockSupport))
@@ -149,6 +160,13 @@ enum Hazard {
     private static final Pattern FIXED_ZONE = Pattern.compile("(Z|UTC|GMT)?([-+][0-9:]+)?");
     private static final Pattern SEVERAL_RESOURCES = Pattern.compile(".*([Rr]esources[(]|ResourceBundle[$]Control;)");
 
+    /** The instructions that load {@code Cipher.DECRYPT_MODE} and {@code UNWRAP_MODE}. */
+    private static final Set<Integer> DECRYPTING = Set.of(Opcodes.ICONST_2, Opcodes.ICONST_4);
+
+    private static final Pattern FIXED_PADDING = Pattern.compile("(?i)(?!.*ISO10126)(AES|DES|ChaCha20|PBE).*");
+    private static final Pattern NO_VECTOR =
+            Pattern.compile("(?i)AES(Wrap(Pad)?)?(_[0-9]+)?(/(ECB|KWP?)/(No|PKCS5)Padding)?");
+
     private static final Pattern LISTED_CURRENCY = Pattern.compile(String.join("|", Currencies.codes()));
 
     private final String advice;
@@ -170,7 +188,7 @@ enum Hazard {
 
     /** A library mostly has the other hazards in its assertions, error messages and caches. */
     boolean isErrorInLibraries() {
-        return this == CLOCK || this == RANDOMNESS || this == FILES;
+        return this == CLOCK || this == RANDOMNESS || this == ZIP_TIME || this == CIPHER || this == FILES;
     }
 
     /** Inside {@code hashCode} and {@code toString}, {@link ObjectMethodCalls} judges these. */
@@ -200,10 +218,25 @@ enum Hazard {
                         && flow.sources(call, 0).stream()
                                 .allMatch(clock -> MethodCode.signature(clock).startsWith("java/time/Clock.fixed"));
             case SERIALIZATION -> site.code().method().name.equals("writeExternal"); // Only writeObject leads here.
+            case ZIP_TIME ->
+                reached.isAlways(site, 1, entry -> entry.receiverOf().stream()
+                        .anyMatch(use -> use.signature().contains("Entry.setTimeLocal(")));
+            case CIPHER -> needsNoRandomBytes(site, reached);
             case RESOURCE -> namesOneResource(site, reached);
             default -> false;
         };
         return isSafeHere || flow.isLogging(call) || (this != FILES && flow.isOnlyLogged(call));
+    }
+
+    private static boolean needsNoRandomBytes(CodeSite init, ReachedCode reached) {
+        Pattern safe = init.signature().contains("/AlgorithmParameter") ? FIXED_PADDING : NO_VECTOR;
+        Predicate<CodeSite> isSafe = name -> name.text().filter(safe.asMatchPredicate()).isPresent();
+        return reached.isAlways(init, 1, mode -> DECRYPTING.contains(mode.instruction().getOpcode()))
+                || reached.isAlways(
+                        init,
+                        0,
+                        cipher -> cipher.signature().startsWith("javax/crypto/Cipher.getInstance(")
+                                && reached.isAlways(cipher, 0, isSafe));
     }
 
     /** A bundle for any other locale can fall back to the locale of the host. */
