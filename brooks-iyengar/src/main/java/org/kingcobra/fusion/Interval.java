@@ -1,5 +1,7 @@
 package org.kingcobra.fusion;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import org.apiguardian.api.API;
 
 /**
@@ -50,6 +52,26 @@ public record Interval(long lo, long hi) implements Comparable<Interval> {
      */
     public static Interval point(long value) {
         return new Interval(value, value);
+    }
+
+    /**
+     * Converts decimal ends to whole units. It rounds outward, so the interval keeps every value that lay between them.
+     * An end beyond {@link #LIMIT} becomes that limit.
+     *
+     * @param lo the lower end, in the physical unit
+     * @param hi the upper end, in the physical unit
+     * @param decimals a whole unit is 10^-decimals of the physical unit
+     * @return the narrowest interval of whole units around these ends
+     */
+    @API(status = API.Status.INTERNAL)
+    public static Interval enclosing(BigDecimal lo, BigDecimal hi, int decimals) {
+        return new Interval(units(lo, decimals, RoundingMode.FLOOR), units(hi, decimals, RoundingMode.CEILING));
+    }
+
+    private static long units(BigDecimal end, int decimals, RoundingMode rounding) {
+        return end.abs().compareTo(BigDecimal.valueOf(LIMIT, decimals)) >= 0
+                ? end.signum() * LIMIT
+                : end.setScale(decimals, rounding).unscaledValue().longValueExact();
     }
 
     /**

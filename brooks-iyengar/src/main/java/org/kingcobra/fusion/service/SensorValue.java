@@ -16,7 +16,7 @@ import org.kingcobra.bft.model.Identity;
  * period, and the interval from the channel's configured half-width.
  *
  * @param sensor its name in the channel
- * @param value in the channel's physical unit. It is rounded to the channel's scale
+ * @param value in the channel's physical unit. Its interval is rounded outward to the channel's scale
  * @param time when it was measured; the agreed time if empty
  * @param unit if present, the value counts only in a channel with this unit
  * @param signature of the sensor's key, so that any other client can submit the value: see {@link #signedBy}

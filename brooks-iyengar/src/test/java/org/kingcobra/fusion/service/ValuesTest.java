@@ -162,6 +162,12 @@ class ValuesTest {
     }
 
     @Test
+    void aValueBelowTheResolutionStaysWithinItsBounds() {
+        create(rules(1, 0, "1%"));
+        assertEquals(new Interval(0, 1), ((Fused) round("0.04").result()).bounds());
+    }
+
+    @Test
     void aPercentageFindsTheSameRelativeErrorAtAnyMagnitude() {
         create(rules(3, 1, "5%"));
         for (int minute = 0; minute < 3; minute++) {

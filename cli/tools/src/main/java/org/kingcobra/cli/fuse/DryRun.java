@@ -51,8 +51,7 @@ final class DryRun {
 
     /** The advised half-width for rounds of this length, or else for the current options. */
     Optional<HalfWidth> halfWidth(Optional<String> interval) throws UsageException {
-        HalfWidthAdvice advice =
-                new HalfWidthAdvice(parameters.tau(), profile.scale(parameters.tau()), profile.resolution());
+        HalfWidthAdvice advice = new HalfWidthAdvice(parameters.tau(), profile.resolution());
         read(interval.flatMap(ReadingOptions::spanNanos).map(this::by).orElse(rules), advice);
         return advice.halfWidth();
     }
@@ -73,7 +72,7 @@ final class DryRun {
     }
 
     private void read(Rules tried, RoundReader.Sink sink) throws UsageException {
-        new RoundReader(file, profile, tried, parameters.tau(), profile.scale(parameters.tau()))
+        new RoundReader(file, profile, tried, parameters.tau())
                 .rounds(roster, note -> {})
                 .forEach(sink);
     }

@@ -10,24 +10,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.ReadingsFile.Ends;
 import org.kingcobra.cli.fuse.ReadingsFile.Label;
 
 /**
- * The facts about a whole file that fusion needs before its first round: the sensors, the magnitude and precision of
- * the numbers, and the order of the rounds. Memory grows with the sensors, not with the lines.
+ * The facts about a whole file that fusion needs before its first round: the sensors, the precision of the
+ * numbers, and the order of the rounds. Memory grows with the sensors, not with the lines.
  */
 final class FileProfile implements ReadingsFile.Sink {
     /** The number of malformed lines that are reported individually. */
     static final int REPORTED_MAX = 20;
-
-    /** The digit count of a number near zero. It is far from the limits of an int, so sums do not overflow. */
-    private static final int NO_DIGITS = -1 << 20;
-
-    /** The number of digits with which the width of an interval is printed. */
-    private static final int WIDTH_DIGITS = 4;
 
     /** A possible order of the rounds. In an ordered file, the readings of a round are adjacent. */
     enum Order {
@@ -57,8 +50,6 @@ final class FileProfile implements ReadingsFile.Sink {
 
     /** The statistics of one sensor. */
     private static final class Facts {
-        private int digits = NO_DIGITS;
-        private int widthDigits = -NO_DIGITS;
         private Optional<Object> lastRound = Optional.empty();
         private Optional<Ends> lastEnds = Optional.empty();
         private boolean repeats;
@@ -79,7 +70,6 @@ final class FileProfile implements ReadingsFile.Sink {
     private final Set<Order> orders = EnumSet.allOf(Order.class);
     private Optional<Label> last = Optional.empty();
     private Optional<Object> firstRound = Optional.empty();
-    private int decimals;
 
     /** For each count of decimals, how many non-zero numbers have it. */
     private final SortedMultiset<Integer> numbersByDecimals = TreeMultiset.create();
@@ -121,16 +111,10 @@ final class FileProfile implements ReadingsFile.Sink {
         if (ends.isEmpty()) {
             return;
         }
-        BigDecimal lo = ends.get().lo();
-        BigDecimal hi = ends.get().hi();
         BigDecimal written = ends.get().written();
-        BigDecimal width = hi.subtract(lo);
-        decimals = Math.max(decimals, Math.max(lo.scale(), hi.scale()));
         if (written.signum() != 0) {
             numbersByDecimals.add(written.scale());
         }
-        facts.digits = Math.max(facts.digits, Math.max(digits(lo), digits(hi)));
-        facts.widthDigits = width.signum() == 0 ? facts.widthDigits : Math.min(facts.widthDigits, digits(width));
         Optional<Object> key = Optional.of(round.key());
         facts.repeats |= facts.lastRound.equals(key)
                 && facts.lastEnds.filter(ends.get()::isSame).isEmpty();
@@ -141,11 +125,6 @@ final class FileProfile implements ReadingsFile.Sink {
         facts.isInFirstRound |= key.equals(firstRound);
         facts.lastRound = key;
         facts.lastEnds = ends;
-    }
-
-    /** The digits before the decimal point. The count is negative for a number below 0.1. */
-    private static int digits(BigDecimal number) {
-        return number.signum() == 0 ? NO_DIGITS : number.precision() - number.scale();
     }
 
     @Override
@@ -211,27 +190,5 @@ final class FileProfile implements ReadingsFile.Sink {
     /** How many sensors have two different readings for one round, one after the other. */
     long repeating() {
         return sensors.values().stream().filter(facts -> facts.repeats).count();
-    }
-
-    /**
-     * The finest scale on which every point that may qualify is a legal end. Such a point lies in the readings of more
-     * than tau sensors. So the sensor with the (tau+1)-th largest readings limits the scale, and tau faulty sensors
-     * cannot make it coarse.
-     */
-    UnitScale scale(int tau) {
-        int digits = -after(tau, facts -> -facts.digits);
-        int widthDigits = after(tau, facts -> facts.widthDigits);
-        int places = Math.max(UnitScale.PLACES_MIN, widthDigits == -NO_DIGITS ? decimals : WIDTH_DIGITS - widthDigits);
-        int fine = Math.min(Math.max(places, decimals), UnitScale.DIGITS_MAX - digits);
-        return new UnitScale(fine, Math.min(places, Math.max(UnitScale.PLACES_MIN, fine)));
-    }
-
-    private int after(int tau, ToIntFunction<Facts> number) {
-        return sensors.values().stream()
-                .mapToInt(number)
-                .sorted()
-                .skip(tau)
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -120,18 +120,17 @@ public final class FuseCommand extends Subcommand {
 
     private int fuse(ReadingsFile file, FileProfile profile, FusionParameters parameters, Optional<String> wantedEngine)
             throws UsageException {
-        UnitScale scale = profile.scale(parameters.tau());
         FuseAdvice advice = new FuseAdvice(parameters);
-        HalfWidthAdvice widths = new HalfWidthAdvice(parameters.tau(), scale, profile.resolution());
+        HalfWidthAdvice widths = new HalfWidthAdvice(parameters.tau(), profile.resolution());
         FaultSummary faults = new FaultSummary(parameters.tau(), profile.sensors());
-        FusedRowPrinter printer = new FusedRowPrinter(out(), scale, json);
+        FusedRowPrinter printer = new FusedRowPrinter(out(), json);
         FusedRow.Sink rows = row -> {
             printer.row(row);
             advice.row(row);
             faults.row(row);
         };
         RoundReader.Rounds reader =
-                new RoundReader(file, profile, options.rules(), parameters.tau(), scale).rounds(roster, this::warn);
+                new RoundReader(file, profile, options.rules(), parameters.tau()).rounds(roster, this::warn);
         RoundReader.Rounds rounds = fusion -> reader.forEach(round -> {
             advice.round(round);
             widths.round(round);
@@ -219,11 +218,11 @@ public final class FuseCommand extends Subcommand {
             rows.row(
                     round.isLabelUnique()
                             ? FusedRow.of(
-                                    round.label(),
-                                    round.ids(sensors),
+                                    round,
+                                    sensors,
                                     BrooksIyengar.fuse(
                                             round.parameters(parameters.tau()), round.reports(), estimator, scratch))
-                            : FusedRow.notUnique(round.label()));
+                            : FusedRow.notUnique(round));
         }
     }
 }

@@ -10,9 +10,10 @@ import org.kingcobra.fusion.FusionResult.Fused;
  * One round as it is printed.
  *
  * @param result empty where the label does not say which round is meant
+ * @param scale the unit of the result
  * @param accused sensors' ids in order of first appearance
  */
-record FusedRow(String round, Optional<FusionResult> result, List<String> accused) {
+record FusedRow(String round, Optional<FusionResult> result, UnitScale scale, List<String> accused) {
     /** The outcome of a round that was not fused because its label stands for more than one. */
     static final String LABEL_NOT_UNIQUE = "LABEL_NOT_UNIQUE";
 
@@ -21,16 +22,18 @@ record FusedRow(String round, Optional<FusionResult> result, List<String> accuse
         void row(FusedRow row);
     }
 
-    /** @param sensors ids by index */
-    static FusedRow of(String round, List<String> sensors, FusionResult result) {
+    /** @param sensors the ids of all sensors by index */
+    static FusedRow of(RoundReadings round, List<String> sensors, FusionResult result) {
+        List<String> ids = round.ids(sensors);
         return new FusedRow(
-                round,
+                round.label(),
                 Optional.of(result),
-                result.accused().stream().map(Accused::sensor).map(sensors::get).toList());
+                round.scale(),
+                result.accused().stream().map(Accused::sensor).map(ids::get).toList());
     }
 
-    static FusedRow notUnique(String round) {
-        return new FusedRow(round, Optional.empty(), List.of());
+    static FusedRow notUnique(RoundReadings round) {
+        return new FusedRow(round.label(), Optional.empty(), round.scale(), List.of());
     }
 
     String outcome() {

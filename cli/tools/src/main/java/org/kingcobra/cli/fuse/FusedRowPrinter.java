@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.cli.JsonOutput;
-import org.kingcobra.fusion.FusionResult.Fused;
 
 /**
  * Prints fused rounds as they come: CSV, or one JSON object a round. Lines end with a line feed on every system. Bounds
@@ -19,13 +18,11 @@ final class FusedRowPrinter implements FusedRow.Sink {
     static final int SCHEMA_VERSION = 1;
 
     private final PrintWriter out;
-    private final UnitScale scale;
     private final boolean isJson;
     private boolean hasHeader;
 
-    FusedRowPrinter(PrintWriter out, UnitScale scale, boolean isJson) {
+    FusedRowPrinter(PrintWriter out, boolean isJson) {
         this.out = out;
-        this.scale = scale;
         this.isJson = isJson;
         hasHeader = isJson;
     }
@@ -41,8 +38,8 @@ final class FusedRowPrinter implements FusedRow.Sink {
     }
 
     private String csv(FusedRow row) {
-        String numbers = row.fused()
-                .map(fused -> lo(fused) + "," + hi(fused) + "," + estimate(fused))
+        String numbers = Numbers.of(row)
+                .map(fused -> fused.lo + "," + fused.hi + "," + fused.estimate)
                 .orElse(",,");
         String accused = row.accused().stream().map(id -> quoted(id, ";\"")).collect(Collectors.joining(";"));
         return quoted(row.round(), ",\"") + "," + row.outcome() + "," + numbers + "," + quoted(accused, ",\"");
@@ -55,23 +52,22 @@ final class FusedRowPrinter implements FusedRow.Sink {
                 : text;
     }
 
-    private String lo(Fused fused) {
-        return scale.format(fused.bounds().lo(), RoundingMode.FLOOR);
-    }
+    /** The printed numbers of a fused round. */
+    private record Numbers(String lo, String hi, String estimate) {
+        static Optional<Numbers> of(FusedRow row) {
+            return row.fused()
+                    .map(fused -> new Numbers(
+                            row.scale().format(fused.bounds().lo(), RoundingMode.FLOOR),
+                            row.scale().format(fused.bounds().hi(), RoundingMode.CEILING),
+                            row.scale().format(fused.estimate().value(), RoundingMode.HALF_EVEN)));
+        }
 
-    private String hi(Fused fused) {
-        return scale.format(fused.bounds().hi(), RoundingMode.CEILING);
-    }
-
-    private String estimate(Fused fused) {
-        return scale.format(fused.estimate().value(), RoundingMode.HALF_EVEN);
-    }
-
-    /** How far the truth can be from the estimate: it lies within the bounds. */
-    private String errorMax(Fused fused) {
-        BigDecimal estimate = new BigDecimal(estimate(fused));
-        BigDecimal below = estimate.subtract(new BigDecimal(lo(fused)));
-        return below.max(new BigDecimal(hi(fused)).subtract(estimate)).toPlainString();
+        /** How far the truth can be from the estimate: it lies within the bounds. */
+        String errorMax() {
+            BigDecimal value = new BigDecimal(estimate);
+            BigDecimal below = value.subtract(new BigDecimal(lo));
+            return below.max(new BigDecimal(hi).subtract(value)).toPlainString();
+        }
     }
 
     private record Json(
@@ -87,17 +83,17 @@ final class FusedRowPrinter implements FusedRow.Sink {
             List<String> accused) {}
 
     private String json(FusedRow row) {
-        Optional<Fused> fused = row.fused();
+        Optional<Numbers> fused = Numbers.of(row);
         return JsonOutput.of(new Json(
                 SCHEMA,
                 SCHEMA_VERSION,
                 row.round(),
                 row.outcome(),
-                fused.map(this::lo).orElse(null),
-                fused.map(this::hi).orElse(null),
-                fused.map(this::estimate).orElse(null),
-                fused.map(each -> each.estimate().estimator().name()).orElse(null),
-                fused.map(this::errorMax).orElse(null),
+                fused.map(Numbers::lo).orElse(null),
+                fused.map(Numbers::hi).orElse(null),
+                fused.map(Numbers::estimate).orElse(null),
+                row.fused().map(each -> each.estimate().estimator().name()).orElse(null),
+                fused.map(Numbers::errorMax).orElse(null),
                 row.accused()));
     }
 }

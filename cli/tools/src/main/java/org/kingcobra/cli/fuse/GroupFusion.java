@@ -129,7 +129,7 @@ final class GroupFusion implements RoundReader.Sink {
                 waiting.stream().filter(RoundReadings::isLabelUnique).toList();
         Iterator<ClosedRound> results = unique.isEmpty() ? Collections.emptyIterator() : fuse(unique);
         for (RoundReadings round : waiting) {
-            task.rows().row(round.isLabelUnique() ? row(round, results.next()) : FusedRow.notUnique(round.label()));
+            task.rows().row(round.isLabelUnique() ? row(round, results.next()) : FusedRow.notUnique(round));
         }
         waiting.clear();
     }
@@ -174,8 +174,8 @@ final class GroupFusion implements RoundReader.Sink {
         // the file has two readings of one sensor, and the group has seen only one
         boolean contradicts = reports.contains(SensorReport.equivocator());
         return FusedRow.of(
-                round.label(),
-                round.ids(task.sensors()),
+                round,
+                task.sensors(),
                 contradicts
                         ? BrooksIyengar.fuse(
                                 config.rules().parameters(),

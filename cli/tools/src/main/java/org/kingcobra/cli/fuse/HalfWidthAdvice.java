@@ -1,5 +1,6 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.primitives.Floats;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -55,7 +56,7 @@ final class HalfWidthAdvice implements RoundReader.Sink {
     private static final MathContext ADVISED_DIGITS = new MathContext(2, RoundingMode.CEILING);
 
     /**
-     * The half-widths that one round needs, in units.
+     * The half-widths that one round needs, in units of the file's resolution.
      *
      * @param level the magnitude of the median reading
      * @param present the half-width that the median reading has now
@@ -85,8 +86,7 @@ final class HalfWidthAdvice implements RoundReader.Sink {
     }
 
     private final int tau;
-    private final UnitScale scale;
-    private final float resolutionUnits;
+    private final BigDecimal resolution;
     private final List<Needs> sample = new ArrayList<>();
 
     /** The seed is fixed, so that a file always gets the same advice. */
@@ -94,12 +94,10 @@ final class HalfWidthAdvice implements RoundReader.Sink {
 
     private long rounds;
 
-    /** @param resolution the precision of the file's numbers, below which no half-width is advised */
-    HalfWidthAdvice(int tau, UnitScale scale, BigDecimal resolution) {
+    /** @param resolution the precision of the file's numbers, a power of ten. No smaller half-width is advised */
+    HalfWidthAdvice(int tau, BigDecimal resolution) {
         this.tau = tau;
-        this.scale = scale;
-        resolutionUnits =
-                (float) Math.max(1, scale.interval(resolution, resolution).hi());
+        this.resolution = resolution;
     }
 
     @Override
@@ -133,11 +131,11 @@ final class HalfWidthAdvice implements RoundReader.Sink {
         long withLowest = values[last - spare] - values[0];
         long withHighest = values[last] - values[spare];
         return new Needs(
-                (float) Math.abs(values[last / 2]),
-                round.reading(ascending.get(last / 2)).width() / 2f,
-                halfOf(narrowest),
-                halfOf(Math.max(withLowest, withHighest)),
-                halfOf(values[last] - values[0]),
+                units(round, Math.abs(values[last / 2])),
+                units(round, round.reading(ascending.get(last / 2)).width()) / 2,
+                halfOf(round, narrowest),
+                halfOf(round, Math.max(withLowest, withHighest)),
+                halfOf(round, values[last] - values[0]),
                 round.sensors().get(ascending.get(withLowest > withHighest ? 0 : last)),
                 isComplete);
     }
@@ -146,8 +144,14 @@ final class HalfWidthAdvice implements RoundReader.Sink {
         return reading.lo() + reading.width() / 2;
     }
 
-    private float halfOf(long distance) {
-        return Math.max(resolutionUnits, distance / 2f);
+    private float halfOf(RoundReadings round, long distance) {
+        return Math.max(1, units(round, distance) / 2);
+    }
+
+    /** Converts from the scale of a round. The result is finite. */
+    private float units(RoundReadings round, long number) {
+        BigDecimal units = BigDecimal.valueOf(number, round.scale().decimals() - resolution.scale());
+        return Floats.constrainToRange(units.floatValue(), -Float.MAX_VALUE, Float.MAX_VALUE);
     }
 
     /** The advice; empty if no round has enough readings to fuse, or if it has more digits than a half-width may have. */
@@ -222,16 +226,16 @@ final class HalfWidthAdvice implements RoundReader.Sink {
      * The mean half-width, with a penalty. A shape that fits badly can be narrow because it takes healthy readings for
      * faults, so accusations in a tenth of the rounds double the cost.
      */
-    private double cost(List<Needs> rounds, Line line) {
+    private static double cost(List<Needs> rounds, Line line) {
         long accusing = rounds.stream()
                 .filter(round -> round.toAccuseNobody > line.at(round))
                 .count();
         return geometricMean(rounds, line) * (1 + Math.min(1, 10.0 * accusing / rounds.size()));
     }
 
-    private double geometricMean(List<Needs> rounds, Line line) {
+    private static double geometricMean(List<Needs> rounds, Line line) {
         return Math.exp(rounds.stream()
-                .mapToDouble(round -> Math.log(Math.max(resolutionUnits, line.at(round))))
+                .mapToDouble(round -> Math.log(Math.max(1, line.at(round))))
                 .average()
                 .orElseThrow());
     }
@@ -239,7 +243,7 @@ final class HalfWidthAdvice implements RoundReader.Sink {
     private Optional<HalfWidth> rounded(Line line) {
         try {
             return Optional.of(new HalfWidth(
-                    roundedUp(line.intercept).scaleByPowerOfTen(-scale.decimals()), roundedUp(100 * line.slope)));
+                    roundedUp(line.intercept).multiply(resolution), roundedUp(100 * line.slope)));
         } catch (IllegalArgumentException tooManyDigits) {
             return Optional.empty();
         }

@@ -33,7 +33,7 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
             }
             FileProfile profile = FileProfile.of(file, report);
             List<RoundReadings> first = new ArrayList<>();
-            new RoundReader(file, profile, options.rules(), 0, UnitScale.MICROS).forEach(round -> {
+            new RoundReader(file, profile, options.rules(), 0, ends -> UnitScale.MICROS).forEach(round -> {
                 if (first.size() < SensorField.ROUNDS) {
                     first.add(round);
                 }

@@ -1,6 +1,8 @@
 package org.kingcobra.cli.fuse;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +52,27 @@ final class ReadingsFile {
      * @param written the number in the file: the value, or else the lower end
      */
     record Ends(BigDecimal lo, BigDecimal hi, BigDecimal written) {
+        private static final MathContext DOWN = new MathContext(UnitScale.DIGITS_MAX, RoundingMode.FLOOR);
+        private static final MathContext UP = new MathContext(UnitScale.DIGITS_MAX, RoundingMode.CEILING);
+
+        Ends(BigDecimal lo, BigDecimal hi) {
+            this(lo, hi, lo);
+        }
+
+        /** Rounds outward to as many digits as a {@code long} holds. */
+        Ends shortened() {
+            return new Ends(lo.round(DOWN), hi.round(UP));
+        }
+
+        Ends plus(Ends other) {
+            return new Ends(lo.add(other.lo), hi.add(other.hi));
+        }
+
+        /** Rounds the quotients outward. */
+        Ends dividedBy(long count) {
+            return new Ends(lo.divide(BigDecimal.valueOf(count), DOWN), hi.divide(BigDecimal.valueOf(count), UP));
+        }
+
         /** Whether both are the same numbers, however they are written. */
         boolean isSame(Ends other) {
             return lo.compareTo(other.lo) == 0 && hi.compareTo(other.hi) == 0;
@@ -255,7 +278,7 @@ final class ReadingsFile {
             return halfWidth
                     .map(width -> width.at(lo))
                     .map(margin -> new Ends(lo.subtract(margin), hi.add(margin), lo))
-                    .orElseGet(() -> new Ends(lo, hi, lo));
+                    .orElseGet(() -> new Ends(lo, hi));
         }
     }
 }

@@ -1,16 +1,17 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.kingcobra.cli.fuse.ReadingsFile.Ends;
 import org.kingcobra.fusion.Interval;
 
 /** Collects the readings of one round after the other, in memory that grows with the sensors alone. */
@@ -28,13 +29,18 @@ final class RoundBuffer {
     private final List<Integer> everySensor;
     private final Optional<Repeated> repeated;
     private final long holdNanos;
+    private final Function<List<Ends>, UnitScale> scaling;
     private final Map<Integer, Given> given = new HashMap<>();
 
     /** The last reading of each sensor, unless the sensor has since reported a missing value. */
     private final Map<Integer, Given> held = new HashMap<>();
 
-    /** @param holdNanos how long the reading of a silent sensor stays valid; 0 for its own round only */
-    RoundBuffer(int sensors, Optional<Repeated> repeated, long holdNanos) {
+    /**
+     * @param holdNanos how long the reading of a silent sensor stays valid; 0 for its own round only
+     * @param scaling chooses the scale of a round from its readings
+     */
+    RoundBuffer(int sensors, Optional<Repeated> repeated, long holdNanos, Function<List<Ends>, UnitScale> scaling) {
+        this.scaling = scaling;
         this.sensors = sensors;
         everySensor = IntStream.range(0, sensors).boxed().toList();
         this.repeated = repeated;
@@ -43,31 +49,30 @@ final class RoundBuffer {
 
     /** The readings of one sensor. */
     private static final class Given {
-        private final List<Interval> different = new ArrayList<>(1);
-        private Interval first;
+        private final List<Ends> different = new ArrayList<>(1);
+        private Ends first;
         private long firstNanos;
-        private Interval last;
+        private Ends last;
         private long lastNanos;
-        private BigInteger loSum = BigInteger.ZERO;
-        private BigInteger hiSum = BigInteger.ZERO;
+        private Ends sum = new Ends(BigDecimal.ZERO, BigDecimal.ZERO);
         private long count;
 
         /** Whether there are two readings of one moment. */
         private boolean isTwice;
 
-        Given(Interval reading, long nanos) {
+        Given(Ends reading, long nanos) {
             first = reading;
             firstNanos = nanos;
             last = reading;
             lastNanos = nanos;
         }
 
-        void add(Interval reading, long nanos) {
+        void add(Ends reading, long nanos) {
             // two readings are enough to prove a conflict
-            if (different.size() < 2 && !different.contains(reading)) {
+            if (different.size() < 2 && different.stream().noneMatch(reading::isSame)) {
                 different.add(reading);
             }
-            isTwice |= nanos == lastNanos && !reading.equals(last);
+            isTwice |= nanos == lastNanos && !reading.isSame(last);
             if (nanos < firstNanos) {
                 first = reading;
                 firstNanos = nanos;
@@ -78,24 +83,13 @@ final class RoundBuffer {
             }
         }
 
-        void addToMean(Interval reading) {
-            loSum = loSum.add(BigInteger.valueOf(reading.lo()));
-            hiSum = hiSum.add(BigInteger.valueOf(reading.hi()));
+        void addToMean(Ends reading) {
+            sum = sum.plus(reading);
             count++;
-        }
-
-        Interval mean() {
-            return new Interval(mean(loSum, RoundingMode.FLOOR), mean(hiSum, RoundingMode.CEILING));
-        }
-
-        private long mean(BigInteger sum, RoundingMode rounding) {
-            return new BigDecimal(sum)
-                    .divide(BigDecimal.valueOf(count), 0, rounding)
-                    .longValueExact();
         }
     }
 
-    void add(int sensor, Interval reading, long nanos) {
+    void add(int sensor, Ends reading, long nanos) {
         Given ofSensor = given.computeIfAbsent(sensor, unused -> new Given(reading, nanos));
         ofSensor.add(reading, nanos);
         if (repeated.equals(Optional.of(Repeated.MEAN))) {
@@ -123,19 +117,28 @@ final class RoundBuffer {
      * @param isNumbered whether the label can mean one round only, so that two readings contradict each other
      */
     RoundReadings close(String label, long startNanos, boolean isNumbered) {
-        List<List<Interval>> all = new ArrayList<>(sensors);
+        List<List<Ends>> all = new ArrayList<>(sensors);
+        List<Ends> single = new ArrayList<>(sensors);
         boolean isClear = true;
         for (int sensor = 0; sensor < sensors; sensor++) {
-            List<Interval> counting = counting(sensor, startNanos);
+            List<Ends> counting = counting(sensor, startNanos);
             isClear &= counting.size() < 2;
             all.add(counting);
+            if (counting.size() == 1) {
+                single.add(counting.get(0));
+            }
         }
         Set<Integer> repeats = Set.copyOf(Sets.difference(held.keySet(), given.keySet()));
         given.clear();
-        return new RoundReadings(label, everySensor, all, repeats, isClear || isNumbered || repeated.isPresent());
+        UnitScale scale = scaling.apply(single);
+        List<List<Interval>> units = all.stream()
+                .map(ofSensor -> List.copyOf(Lists.transform(ofSensor, scale::interval)))
+                .toList();
+        return new RoundReadings(
+                label, everySensor, units, scale, repeats, isClear || isNumbered || repeated.isPresent());
     }
 
-    private List<Interval> counting(int sensor, long startNanos) {
+    private List<Ends> counting(int sensor, long startNanos) {
         Given ofSensor = given.get(sensor);
         if (ofSensor == null) {
             Given before = held.get(sensor);
@@ -144,7 +147,7 @@ final class RoundBuffer {
         return switch (repeated.orElse(Repeated.ACCUSE)) {
             case FIRST -> List.of(ofSensor.first);
             case LAST -> List.of(ofSensor.last);
-            case MEAN -> List.of(ofSensor.mean());
+            case MEAN -> List.of(ofSensor.sum.dividedBy(ofSensor.count));
             case ACCUSE -> ofSensor.different;
         };
     }

@@ -4,17 +4,19 @@ import com.google.common.collect.ImmutableRangeSet;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.FileProfile.Order;
+import org.kingcobra.cli.fuse.ReadingsFile.Ends;
 import org.kingcobra.cli.fuse.ReadingsFile.Label;
 import org.kingcobra.cli.fuse.RoundBuffer.Repeated;
 import org.kingcobra.cli.table.TimeText;
-import org.kingcobra.fusion.Interval;
 
 /**
  * Groups the readings of a file into rounds. It streams them if the rounds are in order, and sorts them in memory
@@ -60,15 +62,20 @@ final class RoundReader {
     private final FileProfile profile;
     private final Rules rules;
     private final int tau;
-    private final UnitScale scale;
+    private final Function<List<Ends>, UnitScale> scaling;
     private final Map<String, Integer> sensors = new HashMap<>();
 
-    RoundReader(ReadingsFile file, FileProfile profile, Rules rules, int tau, UnitScale scale) {
+    /** Gives each round a scale of its own. */
+    RoundReader(ReadingsFile file, FileProfile profile, Rules rules, int tau) {
+        this(file, profile, rules, tau, round -> UnitScale.of(round, tau));
+    }
+
+    RoundReader(ReadingsFile file, FileProfile profile, Rules rules, int tau, Function<List<Ends>, UnitScale> scaling) {
         this.file = file;
         this.profile = profile;
         this.rules = rules;
         this.tau = tau;
-        this.scale = scale;
+        this.scaling = scaling;
         profile.sensors().forEach(sensor -> sensors.put(sensor, sensors.size()));
     }
 
@@ -81,11 +88,8 @@ final class RoundReader {
         if (isInOrder()) {
             boolean isNumbered = !file.isRoundNamedLikeTime() && profile.repeating() <= tau;
             Grouping grouping = new Grouping(sink, isNumbered, ImmutableRangeSet.of());
-            file.forEach((label, sensor, ends) -> {
-                Optional<Interval> reading = ends.map(some -> scale.interval(some.lo(), some.hi()));
-                grouping.reading(
-                        round(label), index(sensor), reading, label.nanos().orElse(0));
-            });
+            file.forEach((label, sensor, ends) -> grouping.reading(
+                    round(label), index(sensor), ends, label.nanos().orElse(0)));
             grouping.finish();
             return;
         }
@@ -175,8 +179,7 @@ final class RoundReader {
         }
         StoredReadings stored = new StoredReadings((int) profile.readings(), sensors.size(), bytesMax);
         file.forEach((label, sensor, ends) -> {
-            Optional<Interval> reading = ends.map(some -> scale.interval(some.lo(), some.hi()));
-            if (!stored.add(round(label), index(sensor), reading, label.nanos().orElse(0))) {
+            if (!stored.add(round(label), index(sensor), ends, label.nanos().orElse(0))) {
                 throw tooLarge();
             }
         });
@@ -205,11 +208,12 @@ final class RoundReader {
             open = new RoundBuffer(
                     sensors.size(),
                     rules.isByInterval() ? rules.repeated().or(() -> last) : rules.repeated(),
-                    rules.holdNanos());
+                    rules.holdNanos(),
+                    scaling);
         }
 
         @Override
-        public void reading(Label round, int sensor, Optional<Interval> reading, long nanos) throws UsageException {
+        public void reading(Label round, int sensor, Optional<Ends> reading, long nanos) throws UsageException {
             if (current.isEmpty() || !current.get().key().equals(round.key())) {
                 finish();
                 current = Optional.of(round);
@@ -235,7 +239,8 @@ final class RoundReader {
                 RoundReadings round = open.close(times().format(start), start, true);
                 sink.round(
                         isTwice
-                                ? new RoundReadings(round.label(), round.sensors(), round.given(), round.held(), false)
+                                ? new RoundReadings(
+                                        round.label(), round.sensors(), round.given(), round.scale(), round.held(), false)
                                 : round);
             } else {
                 boolean isNumber = label.nanos().isEmpty()

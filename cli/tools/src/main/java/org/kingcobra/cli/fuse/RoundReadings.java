@@ -13,14 +13,21 @@ import org.kingcobra.fusion.SensorReport;
  *
  * @param sensors the sensors that count in this round, by their index in order of first appearance
  * @param given for each sensor no reading, one reading, or two contradictory ones
+ * @param scale the unit of these readings
  * @param held the sensors whose reading is held from an earlier round, by that index
  * @param isLabelUnique false if the label stands for more than one round, which then has no result
  */
 record RoundReadings(
-        String label, List<Integer> sensors, List<List<Interval>> given, Set<Integer> held, boolean isLabelUnique) {
+        String label,
+        List<Integer> sensors,
+        List<List<Interval>> given,
+        UnitScale scale,
+        Set<Integer> held,
+        boolean isLabelUnique) {
     /** The same round among fewer sensors. This one must list all. */
     RoundReadings among(List<Integer> roster) {
-        return new RoundReadings(label, roster, roster.stream().map(given::get).toList(), held, isLabelUnique);
+        return new RoundReadings(
+                label, roster, roster.stream().map(given::get).toList(), scale, held, isLabelUnique);
     }
 
     FusionParameters parameters(int tau) {

@@ -3,6 +3,8 @@ package org.kingcobra.cli.fuse;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import com.google.common.primitives.Shorts;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -15,15 +17,16 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.fuse.ReadingsFile.Ends;
 import org.kingcobra.cli.fuse.ReadingsFile.Label;
-import org.kingcobra.fusion.Interval;
 
 /** The readings of a file whose rounds are mixed, in columns, which take a fifth of the memory of objects. */
 final class StoredReadings {
     /** The memory of one reading, including its position in the sort order. */
-    private static final int READING_BYTES = 40;
+    private static final int READING_BYTES = 44;
 
     private static final int LABEL_BYTES = 200;
+    private static final long MISSING = Long.MIN_VALUE;
     private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -33,8 +36,12 @@ final class StoredReadings {
     /** The sensor, or its complement where the sensor has been in a later round since. */
     private final int[] sensorOf;
 
+    /** The digits of the ends. The lower end of a missing reading is {@link #MISSING}. */
     private final long[] lows;
+
     private final long[] highs;
+    private final short[] lowDecimals;
+    private final short[] highDecimals;
     private final long[] nanos;
     private final List<Label> rounds = new ArrayList<>();
     private final Map<Object, Integer> roundByKey = new HashMap<>();
@@ -45,7 +52,7 @@ final class StoredReadings {
     /** Receives the stored readings one by one. */
     interface Sink {
         /** One reading; empty where the sensor measured nothing. */
-        void reading(Label round, int sensor, Optional<Interval> reading, long nanos) throws UsageException;
+        void reading(Label round, int sensor, Optional<Ends> reading, long nanos) throws UsageException;
     }
 
     /** Expects that {@code readings} of them fit into {@code bytesMax}. */
@@ -55,6 +62,8 @@ final class StoredReadings {
         sensorOf = new int[readings];
         lows = new long[readings];
         highs = new long[readings];
+        lowDecimals = new short[readings];
+        highDecimals = new short[readings];
         nanos = new long[readings];
         lastRound = new int[sensors];
         newestRound = new int[sensors];
@@ -67,7 +76,7 @@ final class StoredReadings {
     }
 
     /** Stores one more reading. Returns false if the memory limit is reached. */
-    boolean add(Label label, int sensor, Optional<Interval> reading, long atNanos) {
+    boolean add(Label label, int sensor, Optional<Ends> reading, long atNanos) {
         int round = roundByKey.computeIfAbsent(label.key(), unused -> rounds.size());
         if (round == rounds.size()) {
             rounds.add(label);
@@ -80,8 +89,13 @@ final class StoredReadings {
         newestRound[sensor] = Math.max(newestRound[sensor], round);
         roundOf[size] = round;
         sensorOf[size] = isBack ? ~sensor : sensor;
-        lows[size] = reading.map(Interval::lo).orElse(1L);
-        highs[size] = reading.map(Interval::hi).orElse(0L);
+        lows[size] = MISSING;
+        reading.map(Ends::shortened).ifPresent(ends -> {
+            lows[size] = ends.lo().unscaledValue().longValueExact();
+            highs[size] = ends.hi().unscaledValue().longValueExact();
+            lowDecimals[size] = Shorts.checkedCast(ends.lo().scale());
+            highDecimals[size] = Shorts.checkedCast(ends.hi().scale());
+        });
         nanos[size] = atNanos;
         size++;
         return true;
@@ -91,8 +105,8 @@ final class StoredReadings {
         return sensorOf[at] < 0 ? ~sensorOf[at] : sensorOf[at];
     }
 
-    private Optional<Interval> reading(int at) {
-        return lows[at] > highs[at] ? Optional.empty() : Optional.of(new Interval(lows[at], highs[at]));
+    private Ends ends(int at) {
+        return new Ends(BigDecimal.valueOf(lows[at], lowDecimals[at]), BigDecimal.valueOf(highs[at], highDecimals[at]));
     }
 
     /**
@@ -102,7 +116,8 @@ final class StoredReadings {
     void forEach(Sink sink) throws UsageException {
         for (long position : order()) {
             int at = (int) position;
-            sink.reading(rounds.get(roundOf[at]), sensor(at), reading(at), nanos[at]);
+            Optional<Ends> reading = lows[at] == MISSING ? Optional.empty() : Optional.of(ends(at));
+            sink.reading(rounds.get(roundOf[at]), sensor(at), reading, nanos[at]);
         }
     }
 
@@ -142,11 +157,11 @@ final class StoredReadings {
                 round = roundOf[at];
                 firstOfRound.clear();
             }
-            if (lows[at] > highs[at]) {
+            if (lows[at] == MISSING) {
                 continue;
             }
             Integer first = firstOfRound.putIfAbsent(sensor(at), at);
-            if (first != null && (lows[first] != lows[at] || highs[first] != highs[at])) {
+            if (first != null && !ends(first).isSame(ends(at))) {
                 repeating.add(sensor(at));
                 Integer other = sensorOf[at] < 0 ? repeatedLate.put(sensor(at), round) : null;
                 startsAgain |= other != null && other != round;

@@ -4,14 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.cli.fuse.ReadingsFile.Ends;
 import org.kingcobra.fusion.HalfWidth;
-import org.kingcobra.fusion.Interval;
 
 class FaultSummaryTest {
     @TempDir
@@ -87,13 +88,13 @@ class FaultSummaryTest {
     @Test
     void aHeldOutlierCountsOnceTowardsAnAlarm() {
         for (int reports : List.of(3, 4)) {
-            RoundBuffer buffer = new RoundBuffer(3, Optional.empty(), 100);
+            RoundBuffer buffer = new RoundBuffer(3, Optional.empty(), 100, ends -> UnitScale.MICROS);
             FaultSummary summary = new FaultSummary(1, List.of("a", "b", "c"));
             for (int round = 0; round < 9; round++) {
-                buffer.add(0, new Interval(0, 2), round);
-                buffer.add(1, new Interval(0, 2), round);
+                buffer.add(0, new Ends(BigDecimal.ZERO, BigDecimal.ONE), round);
+                buffer.add(1, new Ends(BigDecimal.ZERO, BigDecimal.ONE), round);
                 if (round < reports) {
-                    buffer.add(2, new Interval(7, 9), round);
+                    buffer.add(2, new Ends(BigDecimal.TEN, BigDecimal.TEN), round);
                 }
                 summary.round(buffer.close("round " + round, round, /* isNumbered= */ true));
             }

@@ -92,7 +92,7 @@ class ReadingFormatsTest {
                 "2025-08-31T22:05+02:00,FUSED,9.000000,9.000000,9.000000,");
         assertEquals("1.000000", estimate(fuse(file, with(options, "--repeated", "first"))));
         // 10/3 lies between two units, of which the even one is taken
-        assertEquals("3.333334", estimate(fuse(file, with(options, "--repeated", "mean"))));
+        assertEquals("3.33333333333333334", estimate(fuse(file, with(options, "--repeated", "mean"))));
         assertEquals(
                 ExitCode.USAGE,
                 fuse(file, with(options, "--repeated", "accuse")).status());
@@ -156,6 +156,15 @@ class ReadingFormatsTest {
                 "--half-width",
                 "1e-16");
         assertTrue(run.lines().get(1).endsWith(",c;d"), run.out());
+    }
+
+    @Test
+    void overloadCodesOfTwoSensorsInDifferentRoundsSpoilNoRound() throws IOException {
+        assertFused(
+                fuse("round,a,b,c\n1,9.9E37,21,21\n2,21,9.9E37,21\n3,21,21,26\n", "--tau=1", "--half-width=0.5"),
+                "1,FUSED,20.500000,21.500000,21.000000,a",
+                "2,FUSED,20.500000,21.500000,21.000000,b",
+                "3,FUSED,20.500000,21.500000,21.000000,c");
     }
 
     @Test
