@@ -4,7 +4,6 @@ import java.util.Optional;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.RoundReader.Rules;
 import org.kingcobra.fusion.FusionParameters;
-import org.kingcobra.fusion.HalfWidth;
 
 /** Reads a file without fusing it, to find options that fit it. */
 final class DryRun {
@@ -49,11 +48,11 @@ final class DryRun {
         return Optional.empty();
     }
 
-    /** The advised half-width for rounds of this length, or else for the current options. */
-    Optional<HalfWidth> halfWidth(Optional<String> interval) throws UsageException {
+    /** The advice on the half-width for rounds of this length, or else for the current options. */
+    HalfWidthAdvice widths(Optional<String> interval) throws UsageException {
         HalfWidthAdvice advice = new HalfWidthAdvice(parameters.tau(), profile.resolution());
         read(interval.flatMap(ReadingOptions::spanNanos).map(this::by).orElse(rules), advice);
-        return advice.halfWidth();
+        return advice;
     }
 
     /** The statistics of the rounds under the current options. */

@@ -151,27 +151,28 @@ public final class FuseCommand extends Subcommand {
                         .orElse("");
         faults.lines().forEach(this::warn);
         advice.lines(together).forEach(this::warn);
-        widthLine(file, widths, advice.lacksQuorum() || faults.hasAlarm()).ifPresent(this::warn);
+        adviseWidth(file, widths, advice.lacksQuorum() || faults.hasAlarm());
         return profile.isMalformed() || advice.isLabelAtFault() ? ExitCode.FOUND_WRONG : ExitCode.OK;
     }
 
     /** Advises a half-width if the present one may be the cause of trouble, or lacks a percentage that the file needs. */
-    private static Optional<String> widthLine(ReadingsFile file, HalfWidthAdvice widths, boolean hasTrouble) {
-        Optional<String> relative = file.halfWidth()
+    private void adviseWidth(ReadingsFile file, HalfWidthAdvice widths, boolean hasTrouble) {
+        Optional<HalfWidth> relative = file.halfWidth()
                 .filter(given -> given.percent().signum() == 0)
                 .flatMap(given -> widths.halfWidth())
-                .filter(advised -> advised.percent().signum() > 0)
-                .map(advised -> "the differences between the sensors grow with the readings, so an absolute"
-                        + " half-width hides faults in small readings or accuses large ones: try --half-width "
-                        + advised);
-        if (relative.isPresent() || !hasTrouble) {
-            return relative;
-        }
-        return widths.widerHalfWidth()
-                .map(advised -> "the intervals may be too narrow for healthy sensors: try "
-                        + (file.areEnds()
-                                ? "a half-width of " + advised + " around their middles"
-                                : "--half-width " + advised));
+                .filter(advised -> advised.percent().signum() > 0);
+        String reason = relative.isPresent()
+                ? "the differences between the sensors grow with the readings, so an absolute half-width hides faults"
+                        + " in small readings or accuses large ones"
+                : "the intervals may be too narrow for healthy sensors";
+        relative.or(() -> hasTrouble ? widths.widerHalfWidth() : Optional.empty())
+                .ifPresent(advised -> {
+                    warn(widths.sensitivity(advised));
+                    warn(reason + ": try "
+                            + (file.areEnds()
+                                    ? "a half-width of " + advised + " around their middles"
+                                    : "--half-width " + advised));
+                });
     }
 
     /** The error for missing options, with values that fit the file. */
@@ -190,8 +191,10 @@ public final class FuseCommand extends Subcommand {
         interval.ifPresent(length -> fitting.add("--every " + length));
         if (file.lacksHalfWidth()) {
             missing.add("--half-width, how far an honest sensor may be from the truth");
-            fitting.add("--half-width "
-                    + trial.halfWidth(interval).map(HalfWidth::toString).orElse("W"));
+            HalfWidthAdvice widths = trial.widths(interval);
+            Optional<HalfWidth> advised = widths.halfWidth();
+            advised.map(widths::sensitivity).or(widths::obstacle).ifPresent(this::warn);
+            fitting.add("--half-width " + advised.map(HalfWidth::toString).orElse("W"));
         }
         return "an option is missing: expected " + String.join(", and ", missing) + "; to begin with, try "
                 + String.join(" ", fitting);

@@ -6,9 +6,11 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
@@ -24,6 +26,9 @@ import org.kingcobra.fusion.Interval;
  * misses in more than the 0.27 % that an alarm assumes. It is capped at {@link #FAR} times the half-width that fusion
  * needs, which tau faulty sensors cannot raise beyond the spread of the others.
  *
+ * <p>A shared outage of more than tau sensors does not count, so its rounds lack a quorum. No half-width is advised that
+ * would miss a dead sensor, which reads 0.
+ *
  * <p>Where the errors grow with the readings, as with prices, the advice includes a percentage. See
  * {@code docs/explanation/fusion.md}, section 9.
  */
@@ -33,6 +38,12 @@ final class HalfWidthAdvice implements RoundReader.Sink {
 
     /** A sensor counts as faulty if it needs this many times the half-width that fusion needs. */
     private static final int FAR = 3;
+
+    /** In a shared outage, fusion needs this many times more than the closest half of the readings and a typical round. */
+    private static final int OUTAGE = 5;
+
+    /** The largest half-width that notices a dead sensor, as a share of the reading. It leaves room for rounding up. */
+    private static final double DEAD = 0.45;
 
     /** The share of the rounds in which a healthy sensor may miss. */
     private static final double RARE = 0.0027;
@@ -58,26 +69,32 @@ final class HalfWidthAdvice implements RoundReader.Sink {
     /**
      * The half-widths that one round needs, in units of the file's resolution.
      *
-     * @param level the magnitude of the median reading
+     * @param median the median reading
      * @param present the half-width that the median reading has now
      * @param toFuse with it, all readings but tau share a point
      * @param toAccuseNobody with it, the reading of the sensor {@code outermost} reaches such a point too
      * @param toAgree with it, all readings share a point
+     * @param isSplit whether half of the readings agree far better than all but tau
      * @param isComplete whether there are more than 2 tau readings. Otherwise a faulty one may be among those that fuse
      */
     private record Needs(
-            float level,
+            float median,
             float present,
             float toFuse,
             float toAccuseNobody,
             float toAgree,
             int outermost,
-            boolean isComplete) {}
+            boolean isSplit,
+            boolean isComplete) {
+        double level() {
+            return Math.abs(median);
+        }
+    }
 
     /** A half-width in units, as a linear function of the level. */
     private record Line(double intercept, double slope) {
         double at(Needs round) {
-            return intercept + slope * round.level;
+            return intercept + slope * round.level();
         }
 
         Line times(double factor) {
@@ -124,20 +141,27 @@ final class HalfWidthAdvice implements RoundReader.Sink {
         int last = values.length - 1;
         boolean isComplete = values.length > 2 * tau;
         int spare = isComplete ? tau : values.length - round.parameters(tau).needed();
-        long narrowest = IntStream.rangeClosed(0, spare)
-                .mapToLong(first -> values[first + last - spare] - values[first])
-                .min()
-                .orElseThrow();
+        float toFuse = halfOf(round, narrowest(values, values.length - spare));
+        float toFuseHalf = halfOf(round, narrowest(values, Math.min(values.length, Math.max(2, last / 2 + 1))));
         long withLowest = values[last - spare] - values[0];
         long withHighest = values[last] - values[spare];
         return new Needs(
-                units(round, Math.abs(values[last / 2])),
+                units(round, values[last / 2]),
                 units(round, round.reading(ascending.get(last / 2)).width()) / 2,
-                halfOf(round, narrowest),
+                toFuse,
                 halfOf(round, Math.max(withLowest, withHighest)),
                 halfOf(round, values[last] - values[0]),
                 round.sensors().get(ascending.get(withLowest > withHighest ? 0 : last)),
+                toFuse > OUTAGE * toFuseHalf,
                 isComplete);
+    }
+
+    /** The shortest distance that spans so many of the ascending values. */
+    private static long narrowest(long[] values, int count) {
+        return IntStream.rangeClosed(0, values.length - count)
+                .mapToLong(first -> values[first + count - 1] - values[first])
+                .min()
+                .orElseThrow();
     }
 
     private static long middle(Interval reading) {
@@ -154,7 +178,7 @@ final class HalfWidthAdvice implements RoundReader.Sink {
         return Floats.constrainToRange(units.floatValue(), -Float.MAX_VALUE, Float.MAX_VALUE);
     }
 
-    /** The advice; empty if no round has enough readings to fuse, or if it has more digits than a half-width may have. */
+    /** The advice; empty if no round can fuse, if it has too many digits, or if there is an {@link #obstacle}. */
     Optional<HalfWidth> halfWidth() {
         return best().flatMap(this::rounded);
     }
@@ -165,34 +189,92 @@ final class HalfWidthAdvice implements RoundReader.Sink {
                 .flatMap(this::rounded);
     }
 
+    /** Says how large an error a half-width notices at a typical reading, beside the range of the readings. */
+    String sensitivity(HalfWidth halfWidth) {
+        BigDecimal typical = physical(typicalLevel(working()));
+        BigDecimal error = halfWidth.at(typical).multiply(BigDecimal.valueOf(2));
+        DoubleSummaryStatistics medians =
+                sample.stream().mapToDouble(Needs::median).summaryStatistics();
+        return "a half-width of " + halfWidth + " notices errors above about "
+                + error.round(ADVISED_DIGITS).stripTrailingZeros().toPlainString()
+                + (halfWidth.percent().signum() > 0 ? " at a reading of " + typical.toPlainString() : "")
+                + "; the readings range from " + physical(medians.getMin()).toPlainString() + " to "
+                + physical(medians.getMax()).toPlainString()
+                + (error.compareTo(typical) < 0 ? "" : ", so a sensor that is stuck at 0 looks healthy");
+    }
+
+    /** Explains that the sensors disagree too much for any advice; empty if they do not. */
+    Optional<String> obstacle() {
+        return sample.isEmpty() || best().isPresent()
+                ? Optional.empty()
+                : Optional.of("no half-width is advised: one that fits these readings would miss a dead sensor, which"
+                        + " reads 0. Raise --tau, leave out sensors with --where, or take it from the data sheet");
+    }
+
+    private BigDecimal physical(double units) {
+        return new BigDecimal(units, MathContext.DECIMAL32).multiply(resolution).stripTrailingZeros();
+    }
+
+    /** The rounds without those of very low readings, such as a solar plant's nights. */
+    private List<Needs> working() {
+        double high = largest(sample, Needs::level, (int) (OCCASIONAL * sample.size()));
+        return sample.stream().filter(round -> 10 * round.level() >= high).toList();
+    }
+
+    private static double typicalLevel(List<Needs> working) {
+        return largest(working, Needs::level, working.size() / 2);
+    }
+
     private Optional<Line> best() {
         List<Needs> complete = sample.stream().filter(Needs::isComplete).toList();
         List<Needs> usable = 10 * complete.size() >= sample.size() ? complete : sample;
         if (usable.isEmpty()) {
             return Optional.empty();
         }
-        Line absolute = fitted(usable, new Line(1, 0));
-        return relativeShape(usable)
-                .map(shape -> fitted(usable, shape))
+        List<Needs> working = working();
+        double level = typicalLevel(working);
+        long positive = working.stream().filter(round -> round.median > 0).count();
+        boolean isZeroNormal = level == 0 || 10 * Math.min(positive, working.size() - positive) > working.size();
+        Predicate<Line> noticesDead = line -> isZeroNormal || line.intercept + line.slope * level <= DEAD * level;
+        return Optional.of(bestFor(usable)).filter(noticesDead).or(() -> {
+            List<Needs> calm = usable.stream()
+                    .filter(round -> FAR * round.toFuse <= DEAD * level)
+                    .toList();
+            return 2 * calm.size() > usable.size() ? Optional.of(bestFor(calm)).filter(noticesDead) : Optional.empty();
+        });
+    }
+
+    private static Line bestFor(List<Needs> rounds) {
+        Line absolute = fitted(rounds, new Line(1, 0));
+        return relativeShape(rounds)
+                .map(shape -> fitted(rounds, shape))
                 .filter(line -> line.slope < SLOPE_MAX)
-                .filter(line -> GAIN_OF_PERCENTAGE * cost(usable, line) < cost(usable, absolute))
-                .or(() -> Optional.of(absolute));
+                .filter(line -> GAIN_OF_PERCENTAGE * cost(rounds, line) < cost(rounds, absolute))
+                .orElse(absolute);
+    }
+
+    private static List<Needs> withoutOutages(List<Needs> rounds, Line shape) {
+        double far = OUTAGE * toFuse(rounds, shape, 0.5);
+        return rounds.stream()
+                .filter(round -> !round.isSplit || round.toFuse / shape.at(round) <= far)
+                .toList();
     }
 
     /**
      * The proportion of the absolute part to the percentage that lets the rounds fuse most narrowly. Faulty sensors
      * have little influence on that. Both parts of a shape are equal at the level of its intercept.
      */
-    private Optional<Line> relativeShape(List<Needs> rounds) {
+    private static Optional<Line> relativeShape(List<Needs> rounds) {
         double high = largest(rounds, Needs::level, rounds.size() / 10);
         return DoubleStream.of(0, high / 1_000, high / 100, high / 10)
                 .mapToObj(intercept -> new Line(intercept, 1))
                 .min(Comparator.comparingDouble(shape -> (shape.intercept > 0 ? GAIN_OF_SUM : 1)
-                        * geometricMean(rounds, shape.times(toFuse(rounds, shape, OCCASIONAL)))));
+                        * geometricMean(rounds, shape.times(toFuse(withoutOutages(rounds, shape), shape, OCCASIONAL)))));
     }
 
     /** The multiple of a shape that the rounds need. It is infinite if the shape is 0 in too many of them. */
-    private static Line fitted(List<Needs> rounds, Line shape) {
+    private static Line fitted(List<Needs> all, Line shape) {
+        List<Needs> rounds = withoutOutages(all, shape);
         double lastingFault = FAR * toFuse(rounds, shape, OCCASIONAL);
         if (toAccuseNobody(rounds, shape, OCCASIONAL) > lastingFault) {
             return shape.times(lastingFault);

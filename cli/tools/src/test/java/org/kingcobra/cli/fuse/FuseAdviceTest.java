@@ -31,6 +31,7 @@ class FuseAdviceTest {
         String err = fuse(rooms(), "1", "0.5").err();
         assertTrue(err.endsWith("""
                         kingcobra: 3 of 10 rounds fuse: in others at most 3 of 5 intervals meet, and 4 have to
+                        kingcobra: a half-width of 2 notices errors above about 4; the readings range from 20.2 to 22
                         kingcobra: the intervals may be too narrow for healthy sensors: try --half-width 2
                         """), err);
     }

@@ -10,9 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.function.IntToDoubleFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.testing.ShareOfTries;
@@ -76,6 +79,48 @@ class HalfWidthAdviceTest {
         assertTrue(faulty.advised(folder).at(BigDecimal.TEN).doubleValue() < 1);
     }
 
+    /** Meters that agree within 1 %. The first ones fail together in a tenth of the rounds, and read a code. */
+    private Recording meters(int sensors, int tau, int failing, IntToDoubleFunction code) {
+        return new Recording(
+                200,
+                sensors,
+                tau,
+                (round, sensor) -> sensor < failing && round < 20
+                        ? code.applyAsDouble(sensor)
+                        : 500 + 100 * Math.sin(round / 5.0) + 2 * noise.nextGaussian());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,3,4,0,0", "10,3,6,0,0", "10,3,4,400,0", "10,3,5,-999,-50", "4,1,2,450,0", "3,1,2,0,-999"})
+    void aSharedOutageDoesNotWidenTheAdvice(int sensors, int tau, int failing, int code, int step) throws IOException {
+        HalfWidth advised =
+                meters(sensors, tau, failing, sensor -> code + step * sensor).advised(folder);
+        assertTrue(advised.at(BigDecimal.valueOf(500)).doubleValue() < 15, advised::toString);
+    }
+
+    @Test
+    void aSharedOutageLacksAQuorumAndADeadMeterIsStillNamed() throws IOException {
+        Recording meters = meters(10, 3, 4, sensor -> 0).withFault(9, 150, 20, (round, sensor) -> 0);
+        String err = meters.fuse(folder, "--half-width=" + meters.advised(folder)).err();
+        assertTrue(err.contains("1 alarm, in round 153") && err.contains("180 of 200 rounds fuse"), err);
+    }
+
+    @Test
+    void noHalfWidthIsAdvisedThatWouldMissADeadSensor() throws IOException {
+        String err = new Recording(20, 10, 3, (round, sensor) -> sensor < 4 ? 0 : 500)
+                .fuse(folder)
+                .err();
+        assertTrue(err.contains("would miss a dead sensor") && err.endsWith("try --half-width W\n"), err);
+    }
+
+    @Test
+    void readingsAroundZeroGetAdviceWithAWarning() throws IOException {
+        String err = new Recording(100, 3, 1, (round, sensor) -> 0.1 * noise.nextGaussian())
+                .fuse(folder)
+                .err();
+        assertTrue(err.contains("stuck at 0 looks healthy") && err.contains("try --half-width 0."), err);
+    }
+
     @Test
     void aQuantityWithAConstantErrorGetsNoPercentage() throws IOException {
         assertEquals(BigDecimal.ZERO, thermometers().advised(folder).percent());
@@ -132,7 +177,7 @@ class HalfWidthAdviceTest {
     @Test
     void numbersBeyondAnyHalfWidthGetNoAdvice() throws IOException {
         Path file = Files.writeString(
-                folder.resolve("readings.csv"), "round,sensor,value\n1,a,1e200\n1,b,2e200\n1,c,4e200\n");
+                folder.resolve("readings.csv"), "round,sensor,value\n1,a,51e200\n1,b,52e200\n1,c,54e200\n");
         String err = CommandRun.of("analyse", "fuse", "--input", file.toString(), "--local")
                 .err();
         assertTrue(err.endsWith("try --tau 1 --half-width W\n"), err);
@@ -140,8 +185,8 @@ class HalfWidthAdviceTest {
 
     @Test
     void aFileOfIntervalsGetsAHalfWidthAroundTheirMiddles() throws IOException {
-        Path file =
-                Files.writeString(folder.resolve("readings.csv"), "round,sensor,lo,hi\n1,a,0,1\n1,b,4,5\n1,c,10,11\n");
+        Path file = Files.writeString(
+                folder.resolve("readings.csv"), "round,sensor,lo,hi\n1,a,50,51\n1,b,54,55\n1,c,60,61\n");
         String err = CommandRun.of("analyse", "fuse", "--input", file.toString(), "--local", "--tau", "1")
                 .err();
         assertTrue(err.endsWith("try a half-width of 5 around their middles\n"), err);

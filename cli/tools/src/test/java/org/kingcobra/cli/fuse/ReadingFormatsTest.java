@@ -43,6 +43,7 @@ class ReadingFormatsTest {
         assertEquals(
                 List.of(
                         "kingcobra: read as: times in `time`, sensors in `sensor`, values in `state`",
+                        "kingcobra: a half-width of 0.1 notices errors above about 0.2; the readings range from 21.2 to 21.3",
                         "kingcobra: an option is missing: expected --tau, how many sensors may be faulty, and --half-width, how far an honest"
                                 + " sensor may be from the truth; to begin with, try --tau 1 --half-width 0.1"),
                 first.err().lines().toList());
