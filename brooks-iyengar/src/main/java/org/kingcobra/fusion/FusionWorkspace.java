@@ -213,16 +213,6 @@ public final class FusionWorkspace {
         return maxOverlap;
     }
 
-    /** The lower end of the fault-tolerant interval F, which contains the bounds. */
-    public long faultTolerantLo() {
-        return faultTolerantLo;
-    }
-
-    /** The upper end of the fault-tolerant interval F, which contains the bounds. */
-    public long faultTolerantHi() {
-        return faultTolerantHi;
-    }
-
     /** Whether a reading meets no qualifying point: the exact test for a false reading given tau. O(log tau). */
     public boolean isDisjointFromRegions(long lo, long hi) {
         return regions.isDisjoint(lo, hi);

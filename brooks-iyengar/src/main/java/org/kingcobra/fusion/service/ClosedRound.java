@@ -26,7 +26,8 @@ public record ClosedRound(
     /**
      * The state of the sensors after a round. Each list has ascending indexes into {@link ChannelRules#sensors()}.
      *
-     * @param drifting sensors that have leaned to one side for a while
+     * @param drifting sensors whose offset has stood out among those of their peers for a while. The test needs seven
+     *     readings in a round, so a smaller channel lists none
      * @param alarmed sensors that have repeatedly disagreed with the others. Their readings still count
      * @param silent sensors that had no reading within the limits in this round, although they are not excluded
      * @param excluded sensors that the owner has {@linkplain FusionRequests.ExcludeSensor excluded}
@@ -45,7 +46,7 @@ public record ClosedRound(
         /**
          * Copies the lists.
          *
-         * @param drifting the sensors that lean to one side
+         * @param drifting the sensors with a lasting offset
          * @param alarmed the sensors with an active alarm
          * @param silent the sensors without a usable reading
          * @param excluded the sensors that the owner has excluded

@@ -2,7 +2,7 @@ package org.kingcobra.fusion.service;
 
 import java.time.Instant;
 import java.util.Optional;
-import org.kingcobra.fusion.DriftCusum;
+import org.kingcobra.fusion.Drift;
 
 /**
  * The accumulated statistics of one sensor in one channel. Each count is maintained independently.
@@ -12,7 +12,7 @@ import org.kingcobra.fusion.DriftCusum;
  * @param silentRounds how many of the newest rounds in a row had no usable reading of it, up to {@value #SILENT_ROUNDS}
  */
 public record SensorRecord(
-        Counts counts, ContractScore contract, DriftCusum drift, Optional<Measurement> lastCompared, int silentRounds) {
+        Counts counts, ContractScore contract, Drift drift, Optional<Measurement> lastCompared, int silentRounds) {
     /** A sensor is silent if so many rounds in a row have closed without it. */
     public static final int SILENT_ROUNDS = 5;
 
@@ -66,10 +66,14 @@ public record SensorRecord(
     }
 
     static final SensorRecord NEW =
-            new SensorRecord(Counts.NONE, ContractScore.START, DriftCusum.start(), Optional.empty(), 0);
+            new SensorRecord(Counts.NONE, ContractScore.START, Drift.START, Optional.empty(), 0);
 
     SensorRecord plus(Counts more) {
         return new SensorRecord(counts.plus(more), contract, drift, lastCompared, silentRounds);
+    }
+
+    SensorRecord with(Drift next) {
+        return new SensorRecord(counts, contract, next, lastCompared, silentRounds);
     }
 
     SensorRecord afterRound(boolean wasSilent) {
@@ -83,6 +87,6 @@ public record SensorRecord(
 
     /** A copy with the same counts, and with both tests reset. */
     SensorRecord untested() {
-        return new SensorRecord(counts, ContractScore.START, DriftCusum.start(), Optional.empty(), 0);
+        return new SensorRecord(counts, ContractScore.START, Drift.START, Optional.empty(), 0);
     }
 }

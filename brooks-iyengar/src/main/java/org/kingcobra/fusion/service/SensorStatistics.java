@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.kingcobra.fusion.Drift;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.Outcome;
@@ -77,6 +78,7 @@ final class SensorStatistics {
         SortedMap<Integer, ContractEvidence> raised = new TreeMap<>();
         if ((fresh.size() == readings.size() ? agreement : fuseReported(fresh)) == Outcome.FUSED) {
             int reported = reported(fresh);
+            advanceDrift(fresh.stream().filter(KeptReading::counts).toList());
             for (KeptReading reading : fresh) {
                 if (Interval.check(reading.lo(), reading.hi()) == Interval.Status.LEGAL && compare(reading)) {
                     raised.put(reading.sensor(), evidence(reading, round, reported));
@@ -106,6 +108,16 @@ final class SensorStatistics {
      */
     List<String> newlyAlarmed() {
         return newlyAlarmed;
+    }
+
+    private void advanceDrift(List<KeptReading> peers) {
+        List<Drift> next = Drift.next(
+                peers.stream().map(peer -> records.get(peer.sensor()).drift()).toList(),
+                peers.stream().map(peer -> new Interval(peer.lo(), peer.hi())).toList());
+        for (int i = 0; i < peers.size(); i++) {
+            int sensor = peers.get(i).sensor();
+            records.set(sensor, records.get(sensor).with(next.get(i)));
+        }
     }
 
     private boolean isNewEvidence(KeptReading reading) {
@@ -145,17 +157,9 @@ final class SensorStatistics {
         Interval others = new Interval(scratch.boundLo(), scratch.boundHi());
         boolean isBroken = scratch.isDisjointFromRegions(reading.lo(), reading.hi());
         ContractScore contract = before.contract().next(isBroken);
-        // The fault-tolerant interval moves no further than honest readings do, while the published estimate can be
-        // dragged.
-        Interval middle = new Interval(scratch.faultTolerantLo(), scratch.faultTolerantHi());
         records.set(
                 sensor,
-                new SensorRecord(
-                                before.counts(),
-                                contract,
-                                before.drift().next(reading, middle),
-                                kept.measurement(),
-                                before.silentRounds())
+                new SensorRecord(before.counts(), contract, before.drift(), kept.measurement(), before.silentRounds())
                         .plus(Counts.compared(isBroken, information(others, reading))));
         boolean isRaised = contract.isAlarmed() && !before.contract().isAlarmed();
         if (isRaised) {

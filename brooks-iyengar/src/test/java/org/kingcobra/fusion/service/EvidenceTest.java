@@ -195,25 +195,6 @@ class EvidenceTest {
         assertEquals(1, rig.accused.size());
     }
 
-    @Test
-    void aSensorThatLeansToOneSideIsANoteForTheOwnerAndNoAccusation() {
-        long round = 0;
-        do {
-            rig.submitAll(round, interval(90, 110), interval(90, 110), interval(90, 110), interval(98, 118));
-            rig.close(round);
-        } while (rig.watch(round++).drifting().isEmpty() && round < 20);
-        // 0.8 half widths from the middle of F = [90, 110], 0.35 of them allowed: 0.45 a round pass 3 in the seventh
-        assertEquals(7, round);
-        assertEquals(List.of(3), rig.watch(6).drifting());
-        assertEquals(List.of(3), rig.published().get(6).watch().drifting());
-        for (; round < 50; round++) {
-            rig.submitAll(round, interval(90, 110), interval(90, 110), interval(90, 110), interval(98, 118));
-            rig.close(round);
-        }
-        assertEquals(List.of(), rig.accused);
-        assertEquals(List.of(), rig.evidence(4));
-    }
-
     /**
      * Two pairs of sensors disagree, each pair in turn. So every sensor looks faulty to the others, although tau allows
      * only one.

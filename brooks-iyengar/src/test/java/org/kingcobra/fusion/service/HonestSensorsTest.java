@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.fusion.Drift;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
@@ -141,12 +142,15 @@ class HonestSensorsTest {
     @Test
     void aSensorInAWarmerRoomDriftsAndOnlyOneThatBreaksTheContractIsConvicted() {
         Interval common = new Interval(0, WIDTH);
-        Map<Integer, Interval> readings = new TreeMap<>(
-                Map.of(1, common, 2, common, 3, common, 4, new Interval(90, 190), 5, new Interval(500, 600)));
-        FusionRig rig = FusionRig.of(rules(5, 2).with(ReadingLimits.ANY));
-        replay(Collections.nCopies(16, readings), rig);
-        assertTrue(rig.published().stream()
-                .anyMatch(round -> round.watch().drifting().contains(3)));
+        Map<Integer, Interval> readings = new TreeMap<>(Map.of(4, new Interval(90, 190), 5, new Interval(500, 600)));
+        List.of(1, 2, 3, 6, 7).forEach(number -> readings.put(number, common));
+        FusionRig rig = FusionRig.of(rules(7, 2).with(ReadingLimits.ANY));
+        replay(Collections.nCopies(Drift.LASTING_ROUNDS, readings), rig);
+        int last = Drift.LASTING_ROUNDS - 1;
+        assertEquals(List.of(), rig.watch(last - 1).drifting());
+        assertEquals(List.of(3, 4), rig.watch(last).drifting());
+        assertEquals(List.of(3, 4), rig.published().get(last).watch().drifting());
+        assertEquals(List.of(), rig.evidence(4));
         assertEquals(
                 List.of(rig.config().rules().sensors().get(4).id()),
                 rig.accused.stream().map(accused -> accused.sensor()).toList());
@@ -181,9 +185,7 @@ class HonestSensorsTest {
         assertEquals(12, broke.size());
         assertEquals(Set.of(18, 19, 20, 21, 22, 25), convicted);
         assertTrue(broke.containsAll(convicted));
-        assertTrue(
-                drifted.size() > 25,
-                drifted::toString); // the rooms differ: reported to the owner, and held against nobody
+        assertEquals(Set.of(), drifted, "the rooms differ, but none stands out");
     }
 
     /** Each row of the table in docs/explanation/fusion.md, section 9: the half-width, then the rounds that fuse, and the alarmed sensors. */

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
@@ -31,6 +32,10 @@ import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.console.WaitingWork;
 import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.WaitingCases;
+import org.kingcobra.fusion.Drift;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.ExcludeSensor;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.SensorValue;
@@ -152,8 +157,21 @@ class ServiceMetersTest {
 
     @Test
     void aSmallBiasAccusesNobody() {
-        town.openChannel("alice", "hall", "", MINUTE);
-        measure("hall", 12, 50);
+        Client bridge = town.client("alice");
+        List<Sensor> sensors = Stream.of("a", "b", "c", "d", "e", "f", "window")
+                .map(name -> new Sensor(bridge.id(), name, /* bridged= */ true))
+                .toList();
+        bridge.call(new CreateChannel(
+                "hall", ChannelRules.periodic(new ChannelRules.Unit("", 2), MINUTE, BigDecimal.ONE, 1, sensors)));
+        for (int round = 0; round < Drift.LASTING_ROUNDS; round++) {
+            List<SensorValue> values = sensors.stream()
+                    .map(Sensor::name)
+                    .map(name -> SensorValue.of(name, name.equals("window") ? BigDecimal.ONE : BigDecimal.ZERO)
+                            .at(now()))
+                    .toList();
+            bridge.call(new SubmitValues("hall", values));
+            harness.advance(MINUTE);
+        }
         assertEquals(List.of("none,drifting_sensor,,named,hall/window 1.0"), subjects());
     }
 

@@ -1,21 +1,25 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.Lists;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.fusion.BrooksIyengar;
+import org.kingcobra.fusion.Drift;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionWorkspace;
+import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.SensorReport;
 import org.kingcobra.fusion.service.ContractScore;
 
 /**
- * Summarizes how often each sensor of a file is accused, and which alarms a channel would raise on the same readings.
+ * Names the suspect sensors of a file, with the alarms and the drift that a channel would report on the same readings.
  * Memory does not grow with the rounds.
  */
 final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
@@ -31,6 +35,9 @@ final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
         private long alarms;
         private String firstAlarm = "";
         private ContractScore score = ContractScore.START;
+        private Drift drift = Drift.START;
+        private long driftingRounds;
+        private String firstDrift = "";
 
         /** Whether its latest measurement has been compared, so that a held copy is no new evidence. */
         private boolean isCompared;
@@ -53,12 +60,27 @@ final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
             isCompared = true;
         }
 
+        /** An alarm says more, so drift counts only without one. */
+        void advance(String round, Drift next) {
+            drift = next;
+            if (next.isDrifting() && !score.isAlarmed() && driftingRounds++ == 0) {
+                firstDrift = (next.offsetMicros() < 0 ? "low" : "high") + ", first in round " + round;
+            }
+        }
+
+        /** A tenth of the rounds is the rate that an alarm tests for. It matters where detection is off, or a file is short. */
+        boolean isSuspect(long rounds) {
+            return alarms + driftingRounds > 0 || 10 * accusations >= Math.max(1, rounds);
+        }
+
         String line(long rounds) {
             String when = accusations > 1 ? "from " + firstAccusation + " to " + lastAccusation : firstAccusation;
             String alarmed = alarms == 1 ? "1 alarm, in round " : alarms + " alarms, the first in round ";
+            String drifts = ". It drifts in " + driftingRounds + " rounds: it keeps reading " + firstDrift;
             return Table.quoted(List.of(id)) + " is accused in " + accusations + " of " + rounds + " rounds"
                     + (accusations > 0 ? " (" + when + ")" : "") + "; a channel would raise "
                     + (alarms > 0 ? alarmed + firstAlarm : "no alarm")
+                    + (driftingRounds > 0 ? drifts : "")
                     + (rounds > 1 && 10 * accusations >= 9 * rounds ? SAME_QUANTITY : "");
         }
     }
@@ -69,6 +91,7 @@ final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
     private final FusionWorkspace scratch;
     private long rounds;
     private long withTooFewReadings;
+    private long withTooFewPeers;
 
     /** @param sensors ids by index */
     FaultSummary(int tau, List<String> sensors) {
@@ -86,30 +109,34 @@ final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
         }
         List<Integer> reporting = round.reporting();
         withTooFewReadings += reporting.size() > 2 * tau ? 0 : 1;
+        withTooFewPeers += reporting.size() < Drift.SENSORS_MIN ? 1 : 0;
         List<Findings> compared = new ArrayList<>();
-        List<SensorReport> reports = new ArrayList<>();
+        List<Interval> readings = new ArrayList<>();
         for (int position : reporting) {
             int sensor = round.sensors().get(position);
             Findings ofSensor = of(sensors.get(sensor));
             ofSensor.isCompared &= round.held().contains(sensor);
             if (!ofSensor.isCompared) {
                 compared.add(ofSensor);
-                reports.add(new SensorReport.Reading(round.reading(position)));
+                readings.add(round.reading(position));
             }
         }
-        if (reports.size() > 2 * tau) {
-            compare(round.label(), compared, reports);
+        if (readings.size() > 2 * tau) {
+            compare(round.label(), compared, readings);
         }
     }
 
     /** As in a channel, silent sensors do not count against tau here, and a round without a quorum changes no score. */
-    private void compare(String round, List<Findings> compared, List<SensorReport> reports) {
+    private void compare(String round, List<Findings> compared, List<Interval> readings) {
+        List<SensorReport> reports = Lists.transform(readings, SensorReport.Reading::new);
         FusionParameters parameters = new FusionParameters(reports.size(), tau);
         if (BrooksIyengar.fuse(parameters, reports, Estimator.BOUNDS_MIDPOINT, scratch)
                 instanceof FusionResult.Fused fused) {
             boolean[] isMiss = new boolean[reports.size()];
             fused.accused().forEach(accused -> isMiss[accused.sensor()] = true);
+            List<Drift> drifts = Drift.next(compared.stream().map(sensor -> sensor.drift).toList(), readings);
             for (int i = 0; i < isMiss.length; i++) {
+                compared.get(i).advance(round, drifts.get(i));
                 compared.get(i).score(round, isMiss[i]);
             }
         }
@@ -128,13 +155,26 @@ final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
         return findings.values().stream().anyMatch(sensor -> sensor.alarms > 0);
     }
 
-    /** One line for each accused or alarmed sensor, the most accused first, and one if detection is off. */
+    /** One line for each suspect, the most accused first, one for all other accused sensors, and one for each test that is off. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         findings.values().stream()
-                .filter(sensor -> sensor.accusations + sensor.alarms > 0)
+                .filter(sensor -> sensor.isSuspect(rounds))
                 .sorted(Comparator.comparingLong(sensor -> -sensor.accusations))
                 .forEach(sensor -> lines.add(sensor.line(rounds)));
+        LongSummaryStatistics others = findings.values().stream()
+                .filter(sensor -> sensor.accusations > 0 && !sensor.isSuspect(rounds))
+                .mapToLong(sensor -> sensor.accusations)
+                .summaryStatistics();
+        if (others.getCount() > 0) {
+            lines.add(others.getCount() + (lines.isEmpty() ? "" : " more")
+                    + (others.getCount() == 1 ? " sensor is" : " sensors are") + " accused in at most " + others.getMax()
+                    + " of " + rounds + " rounds; a channel would raise no alarm");
+        }
+        if (rounds >= Drift.LASTING_ROUNDS && 10 * withTooFewPeers > rounds) {
+            lines.add("the test for a lasting offset is off in " + withTooFewPeers + " of " + rounds
+                    + " rounds: it needs readings of at least " + Drift.SENSORS_MIN + " sensors in a round");
+        }
         if (tau == 0) {
             lines.add("detection is off: with --tau 0, readings that disagree accuse nobody."
                     + " Naming a faulty sensor needs three sensors and --tau 1");

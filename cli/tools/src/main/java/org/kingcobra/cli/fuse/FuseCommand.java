@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
                     + " sensor.%nA reading has a round or time, a sensor, and a value or the bounds lo and hi of an"
                     + " interval.%nThe columns in use are reported on standard error.%nIf --half-width or --tau is"
                     + " missing, the command suggests values that fit the file.%nAfter the rounds, standard error has"
-                    + " a summary line for each accused sensor.",
+                    + " a summary line for each suspect sensor.",
             "",
             "Maximum error of each estimator, in half-widths of the widest honest reading:",
             "  BI_MIDPOINT      less than 2, and 1.7 with one faulty sensor of four; the published estimator",

@@ -58,7 +58,7 @@ class DemoReadingsIT {
                 .resolve("../../../shared/data/intel-lab-temperature.csv")
                 .normalize();
         assumeTrue(Files.isRegularFile(file), "real data is not here");
-        // at half of this width the warmest and coldest places of the laboratory look like drifting sensors
+        // at half of this width the warmest and coldest places of the laboratory look like faulty sensors
         CommandRun run = demo("--seed", "3", "--readings", file.toString(), "--half-width", "2.0");
         assertEquals(ExitCode.OK, run.status(), run.err() + run.out());
         assertTrue(run.out().contains(" 50 sensors, "), run.out());

@@ -1,6 +1,7 @@
 package org.kingcobra.cli.fuse;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.fuse.ReadingsFile.Ends;
@@ -31,12 +33,12 @@ class FaultSummaryTest {
     @Test
     void aSensorThatIsDeadForHalfOfTheFileIsNamedBeforeOneWithSpikes() throws IOException {
         Recording recording = new Recording(1_000, 7, 2, (round, sensor) -> 20 + (round + sensor) % 3 / 10.0)
-                .withFault(1, 0, 500, (round, sensor) -> round % 100 == 0 ? 50 : 20)
+                .withFault(1, 0, 500, (round, sensor) -> round % 100 == 0 ? 50 : 20.1)
                 .withFault(5, 500, 500, (round, sensor) -> 0);
         assertEquals(
                 List.of(
                         "`s5` is accused in 500 of 1000 rounds (from 500 to 999); a channel would raise 1 alarm, in round 503",
-                        "`s1` is accused in 5 of 1000 rounds (from 0 to 400); a channel would raise no alarm"),
+                        "1 more sensor is accused in at most 5 of 1000 rounds; a channel would raise no alarm"),
                 summary(recording));
     }
 
@@ -50,6 +52,34 @@ class FaultSummaryTest {
                         "detection is off in 19 of 20 rounds: an alarm needs readings of at least 7 sensors in a round."
                                 + " Lower --tau, or add sensors"),
                 summary(recording));
+    }
+
+    /** The cells agree within 2 mV at rest, and scatter by 25 mV under load. Cell 7 lacks some millivolts. */
+    private List<String> suspectsInBattery(int deficit) throws IOException {
+        Random random = new Random(1);
+        double[] own = DoubleStream.generate(() -> 2 * random.nextGaussian()).limit(24).toArray();
+        own[7] -= deficit;
+        Recording pack = new Recording(
+                200, 24, 7, (round, cell) -> 3_800 + own[cell] + (round % 10 == 0 ? 25 : 1) * random.nextGaussian());
+        return pack.fuse(folder, "--half-width=" + pack.advised(folder))
+                .err()
+                .lines()
+                .filter(line -> line.startsWith("kingcobra: `"))
+                .toList();
+    }
+
+    @Test
+    void aWeakCellIsNamedAlthoughLoadScattersTheOthersFurther() throws IOException {
+        assertLinesMatch(List.of("kingcobra: `s7` .* no alarm. It drifts .* reading low, .*"), suspectsInBattery(30));
+        assertEquals(List.of(), suspectsInBattery(0));
+    }
+
+    @Test
+    void theSummarySaysThatSixSensorsAreTooFewToFindAnOffset() throws IOException {
+        assertEquals(
+                List.of("the test for a lasting offset is off in 50 of 50 rounds: it needs readings of at least 7"
+                        + " sensors in a round"),
+                summary(new Recording(50, 6, 1, (round, sensor) -> sensor == 0 ? 20.4 : 20)));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.IntToDoubleFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,7 +144,7 @@ class HalfWidthAdviceTest {
         Recording faulty = healthy.withFault(3, 10, 20, (round, sensor) -> 1.1 * healthy.at(round, sensor));
         HalfWidth advised = faulty.advised(folder);
         assertEquals(BigDecimal.ZERO, advised.absolute());
-        assertEquals(new Recording.Replay(0, List.of(0L, 0L, 0L, 1L, 0L)), faulty.replay(advised));
+        assertEquals(new Recording.Replay(0, List.of(0L, 0L, 0L, 1L, 0L), Set.of()), faulty.replay(advised));
     }
 
     @Test

@@ -1,11 +1,13 @@
 package org.kingcobra.cli.fuse;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +52,43 @@ class RealRecordingsTest {
             Recording offset = day.withFault(faulty, 0, MINUTES_A_DAY, (minute, sensor) -> day.at(minute, sensor) + 3);
             assertEquals(List.of(faulty), frozen.replay(advised).alarmed());
             assertEquals(List.of(faulty), offset.replay(advised).alarmed());
+        }
+    }
+
+    /** The cells of a car in millivolts, with the advised tau. */
+    private static Recording battery(String name) throws IOException {
+        List<List<String>> lines = Recording.published(name);
+        int cells = lines.get(0).size() - 1;
+        return new Recording(
+                lines.size(),
+                cells,
+                (cells - 1) / 3,
+                (round, cell) -> 1_000 * Double.parseDouble(lines.get(round).get(1 + cell)));
+    }
+
+    private List<String> suspects(Recording recording, HalfWidth halfWidth) throws IOException {
+        return recording
+                .fuse(folder, "--half-width=" + halfWidth)
+                .err()
+                .lines()
+                .filter(line -> line.startsWith("kingcobra: `"))
+                .toList();
+    }
+
+    @Test
+    void theCommandNamesOnlyTheWeakCellAndAChannelDoesSoInTheFirstHalf() throws IOException {
+        Recording car = battery("battery-cells-weak.csv");
+        HalfWidth advised = car.advised(folder);
+        assertLinesMatch(List.of("kingcobra: `s81` .* reading low, .*"), suspects(car, advised));
+        Recording.Replay firstHalf = car.part(0, 899).replay(advised);
+        assertEquals(Set.of(81), firstHalf.drifting());
+        assertEquals(List.of(), firstHalf.alarmed());
+    }
+
+    @Test
+    void evenCellsAndThermometersInDifferentRoomsAreNoSuspects() throws IOException {
+        for (Recording healthy : List.of(battery("battery-cells-even.csv"), laboratory(0))) {
+            assertEquals(List.of(), suspects(healthy, healthy.advised(folder)));
         }
     }
 

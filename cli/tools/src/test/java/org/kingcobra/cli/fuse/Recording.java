@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
@@ -25,6 +26,8 @@ import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionRequests;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
@@ -44,8 +47,8 @@ final class Recording {
         double at(int round, int sensor);
     }
 
-    /** The reports of a channel: the rounds without a value, and the alarms of each sensor. */
-    record Replay(long roundsWithoutValue, List<Long> alarms) {
+    /** The reports of a channel: the rounds without a value, the alarms of each sensor, and who drifts at some time. */
+    record Replay(long roundsWithoutValue, List<Long> alarms, Set<Integer> drifting) {
         List<Integer> alarmed() {
             return IntStream.range(0, alarms.size())
                     .filter(sensor -> alarms.get(sensor) > 0)
@@ -137,6 +140,7 @@ final class Recording {
                 "c",
                 ChannelRules.periodic(unit, MINUTES.period(), halfWidth, tau, bridged)
                         .with(MINUTES)));
+        Set<Integer> drifting = new TreeSet<>();
         long fused = 0;
         long next = 1;
         for (List<Integer> rounds :
@@ -152,17 +156,21 @@ final class Recording {
                 }
             }
             group.runTo(1_000 * MINUTES.startOf(first + ROUNDS_AT_ONCE - 1).toEpochMilli());
-            assertEquals(Set.of(FusionStatus.ACCEPTED), Set.copyOf(bridge.call(new SubmitValues("c", sent))));
+            for (List<SensorValue> part : Lists.partition(sent, FusionRequests.VALUES_PER_COMMAND_MAX)) {
+                assertEquals(Set.of(FusionStatus.ACCEPTED), Set.copyOf(bridge.call(new SubmitValues("c", part))));
+            }
             next = first + 3 * ROUNDS_AT_ONCE;
             group.runTo(1_000 * MINUTES.startOf(next).toEpochMilli());
-            fused += bridge.call(new GetLatest("c", ROUNDS_AT_ONCE, Optional.empty())).stream()
-                    .filter(closed -> closed.round() >= first && closed.result() instanceof Fused)
-                    .count();
+            for (ClosedRound closed : bridge.call(new GetLatest("c", ROUNDS_AT_ONCE, Optional.empty()))) {
+                fused += closed.round() >= first && closed.result() instanceof Fused ? 1 : 0;
+                drifting.addAll(closed.watch().drifting());
+            }
         }
         return new Replay(
                 values.length - fused,
                 bridge.call(new GetSensors("c")).records().stream()
                         .map(record -> record.counts().alarms())
-                        .toList());
+                        .toList(),
+                drifting);
     }
 }
