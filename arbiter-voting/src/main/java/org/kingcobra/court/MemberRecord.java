@@ -103,6 +103,8 @@ public record MemberRecord(
 
     /**
      * A member's past as an arbiter and as a complainant. Free trades do not count, and equal orders count once for an arbiter.
+     * An arbiter's record also skips cases within one account, all but a few cases of each account a day, and repeated
+     * dissents from the same few arbiters.
      *
      * @param votesWith its votes that agreed with the final verdict
      * @param seatsIdle the cases in which it was absent, or abstained although a majority could judge

@@ -58,7 +58,7 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     @API(status = API.Status.EXPERIMENTAL)
     public Rational error(int rollSize, int seats) {
         checkArgument(seats >= 0 && seats <= rollSize, "expected 0 to %s seats, got %s", rollSize, seats);
-        int corrupt = rollSize * corruptPermille / MILLE;
+        int corrupt = corrupt(rollSize);
         int majority = seats / 2 + 1;
         BigInteger sum = BigInteger.ZERO;
         for (int k = Math.max(0, seats - (rollSize - corrupt)); k <= Math.min(seats, corrupt); k++) {
@@ -71,6 +71,10 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
                 sum,
                 BigIntegerMath.binomial(rollSize, seats)
                         .multiply(BigInteger.valueOf(MILLE).pow(seats)));
+    }
+
+    int corrupt(int rollSize) {
+        return rollSize * corruptPermille / MILLE;
     }
 
     /** The probability of at least this many wrong honest votes, times 1,000 to the power of the honest votes. */

@@ -52,14 +52,7 @@ final class PartyMarket {
                                 mint, ARBITERS.stream().map(CourtFixture::key).toList()),
                         new Court.Capacity(MEMBERS, MEMBERS)),
                 Services.mount("probe", service -> {
-                    service.command(
-                            Accuse.class,
-                            (accuse, call) -> Offence.named("littering")
-                                    .ask(
-                                            call,
-                                            accuse.accused,
-                                            "Is this litter?",
-                                            ByteString.copyFromUtf8(accuse.evidence)));
+                    declareAccuse(service);
                     declareConvict(service);
                     return new Probe(service.space().journal().storage());
                 }));
@@ -67,6 +60,14 @@ final class PartyMarket {
         storage.limitTo(STORAGE_BYTES);
         harness.advanceTo(1_800_000_000_000_000L);
         ARBITERS.forEach(this::client);
+    }
+
+    static Done declareAccuse(Definition service) {
+        service.command(
+                Accuse.class,
+                (accuse, call) -> Offence.named("littering")
+                        .ask(call, accuse.accused, "Is this litter?", ByteString.copyFromUtf8(accuse.evidence)));
+        return Done.DONE;
     }
 
     static Done declareConvict(Definition service) {

@@ -8,40 +8,39 @@ import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.HONEST;
 import static org.kingcobra.court.CourtFixture.PRICE;
 import static org.kingcobra.court.CourtFixture.key;
+import static org.kingcobra.court.Hearings.vote;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Command;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Cusum;
-import org.kingcobra.bft.model.Rational;
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.MemberRecord.TrackRecord;
-import org.kingcobra.court.client.Judge;
+import org.kingcobra.court.TrackRecords.Tally;
+import org.kingcobra.court.TrackRecords.Unpaired;
 import org.kingcobra.market.RequestId;
 
 /** The records of arbiters and complainants. */
@@ -62,6 +61,7 @@ class TrackRecordTest {
                     trade < 12 ? 0 : trade < 25 ? 1 : 3, court.convictions().size());
             rival.dispute(rival.buy(seller, GOOD));
             court.run();
+            court.pass(Duration.ofHours(4)); // Only eight cases a day count for the arbiters.
         }
         assertEquals(new TrackRecord(0, 0, 26, 0, 0, List.of(Verdict.IDLE_SEATS)), track("arbiter 0"));
         assertEquals(new TrackRecord(0, 26, 0, 0, 0, List.of(Verdict.WRONG_VOTES)), track("arbiter 1"));
@@ -87,128 +87,207 @@ class TrackRecordTest {
         assertEquals(1, track("arbiter 1").votesAgainst());
     }
 
-    /** Hears a case for each row of votes. Returns the alarms against arbiters. */
-    private static List<Verdict> alarmsAfter(List<List<Boolean>> cases) {
-        List<Judge> judges = IntStream.range(0, cases.get(0).size())
-                .<Judge>mapToObj(i -> matter ->
-                        cases.get(Integer.parseInt(matter.evidenceText())).get(i)
-                                ? Panel.Vote.UPHOLD
-                                : Panel.Vote.REJECT)
-                .toList();
-        CourtFixture hearing =
-                new CourtFixture(judges, rules -> Court.mount(rules.withFeePerSeat(0)), Services.mount(Desk::new));
-        Client accused = hearing.harness.client("accused");
-        for (int job = 0; job < cases.size(); job++) {
-            accused.call(new CourtCommands.Contest(hearing.authority.call(new Complain(job))));
-            hearing.run();
-        }
-        return hearing.convictions();
-    }
-
-    record Complain(int job) implements Command<Long> {}
-
-    private static final class Desk {
-        Desk(Definition service) {
-            Disputes<Integer> claims =
-                    Disputes.declare(service, "poor work", Integer.class, (job, verdict, call) -> {});
-            service.command(
-                    Complain.class,
-                    (complaint, call) ->
-                            claims.open(call, complaint.job, key("accused"), "Poor?", Integer.toString(complaint.job)));
-        }
+    /** Hears a case for each row of votes. */
+    private static Hearings heard(List<List<Boolean>> cases) {
+        Hearings hearings = Hearings.withRoll(cases.get(0).size());
+        cases.forEach(votes -> hearings.hear(i -> vote(votes.get(i))));
+        return hearings;
     }
 
     /** Every second claim is just, and each careful arbiter errs in one case of eleven. */
     @Test
     @Tag("full")
     void arbitersThatAlwaysVoteForOneSideAreNamed() {
-        List<Verdict> alarms = alarmsAfter(IntStream.range(0, 52)
+        Hearings hearings = heard(IntStream.range(0, 52)
                 .mapToObj(job -> IntStream.range(0, 7)
                         .mapToObj(i -> i < 2 ? i == 0 : (job % 2 == 0) != (job % 11 == i))
                         .toList())
                 .toList());
 
-        assertEquals(
-                List.of(key("arbiter 1"), key("arbiter 0")),
-                alarms.stream().map(Verdict::accused).toList());
+        assertEquals(List.of(1, 0), hearings.named());
+        String explanation = hearings.alarms().get(0).explanation();
         assertTrue(
-                alarms.get(0)
-                        .explanation()
-                        .startsWith(
-                                "Statistical alarm for wrong votes: it voted to reject 25 of 25 claims that were upheld."),
-                alarms.get(0)::explanation);
+                explanation.startsWith(
+                        "Statistical alarm for wrong votes: it voted to reject 25 of 25 claims that were upheld."),
+                explanation);
     }
 
-    /** Voters 4, 6 and 14 say yes to at least 90 of the 108 pictures, and are wrong more often than right. */
+    @Test
+    void alarmAboutPairedVotesStatesItsPremise() {
+        Hearings hearings = heard(IntStream.range(0, 16)
+                .mapToObj(job -> List.of(job < 8, job >= 8, job >= 8))
+                .toList());
+
+        assertEquals(List.of(0), hearings.named());
+        assertEquals(
+                "Statistical alarm for wrong votes: 16 of 16 votes, half on upheld and half on rejected claims, were"
+                        + " against the verdict. An honest key raises such an alarm at most once in 2^20 observations."
+                        + " The premise is that in the counted cases, of which one account can stage 24 a day, and 8"
+                        + " with one opponent, an honest arbiter votes against the verdict, averaged over both kinds,"
+                        + " with a probability of at most 20 %, given any history.",
+                hearings.alarms().get(0).explanation());
+    }
+
+    /** Four arbiters err in a tenth of their votes. The fifth ignores the evidence. */
+    @ParameterizedTest
+    @CsvSource({"50, 50, 200", "50, 30, 200", "80, 70, 400"})
+    @Tag("full")
+    void arbiterThatGuessesIsNamedAndNoOther(int justPercent, int upholdsPercent, int cases) {
+        Random random = new Random(1);
+        Hearings hearings = Hearings.withRoll(5);
+        for (int job = 0; job < cases; job++) {
+            boolean isJust = random.nextInt(100) < justPercent;
+            hearings.hear(i -> vote(i < 4 ? isJust == (random.nextInt(10) > 0) : random.nextInt(100) < upholdsPercent));
+        }
+        assertEquals(List.of(4), hearings.named());
+    }
+
+    @Test
+    void oldestVotesArePairedFirstAndAFullQueueDropsNewOnes() {
+        Unpaired waiting = Unpaired.NONE;
+        for (int i = 0; i < 40; i++) {
+            assertEquals(List.of(), waiting.pairWith(true, false));
+            waiting = waiting.after(true, i % 3 == 0);
+        }
+        for (int i = 0; i < 32; i++) {
+            assertEquals(List.of(i % 3 == 0, false), waiting.pairWith(false, false));
+            waiting = waiting.after(false, false);
+        }
+        assertEquals(List.of(), waiting.pairWith(false, false));
+    }
+
+    /** The last vote of the second case completes a pair for every arbiter, and must fit the work limit. */
+    @Test
+    @Tag("full")
+    void largestRollIsObservedInOneCommand() {
+        Hearings hearings = Hearings.withRoll(CourtLimits.ARBITERS);
+        hearings.hear(i -> vote(i > 0));
+        hearings.hear(i -> vote(i == 0));
+        assertEquals(2, hearings.track(0).votesAgainst());
+    }
+
+    @Test
+    void falseAlarmsAtEachPremiseStayWithinTheStatedBound() throws IOException {
+        assertDocumented(String.join(
+                "\n",
+                falseAlarms("votes on one kind of claim, or seats", TrackRecords.SEAT_TEST, 51, 0.51),
+                falseAlarms("claims", TrackRecords.CLAIM_TEST, 25, 0.25),
+                falseAlarms("paired votes", TrackRecords.PAIR_TEST, 20, 0.2, 0.2),
+                falseAlarms("paired votes", TrackRecords.PAIR_TEST, 20, 0.4, 0)));
+    }
+
+    /** Checks the rate of false alarms at the edge of a premise, and returns its row of the documented table. */
+    private static String falseAlarms(String score, Cusum test, int statedPercent, double... rates) {
+        String premise = Statuses.render(Verdict.Alarm.of(test, "", "").premise());
+        assertTrue(premise.contains("at most " + statedPercent + " %"), premise);
+        double measured = alarmProbability(test, 10_000, rates);
+        assertTrue(measured > 0 && measured <= test.falseAlarmBound(10_000), score + ": " + measured);
+        String ratesText = Arrays.stream(rates)
+                .mapToObj(rate -> Math.round(100 * rate) + " %")
+                .collect(Collectors.joining(" and "));
+        return String.format(Locale.ROOT, "| %s | %s | %.3f %% |", score, ratesText, 100 * measured);
+    }
+
+    @Test
+    void pairedVotesSeparateGuessesFromMistakes() throws IOException {
+        List<String> rows = new ArrayList<>();
+        for (int percent : new int[] {10, 25, 35, 50}) {
+            double rate = percent / 100.0;
+            rows.add(IntStream.of(100, 200, 1_000)
+                    .mapToObj(votes -> 100 * alarmProbability(TrackRecords.PAIR_TEST, votes, rate, rate))
+                    .map(named -> String.format(Locale.ROOT, "%.1f %%", named))
+                    .collect(Collectors.joining(" | ", "| " + percent + " % | ", " |")));
+        }
+        assertDocumented(String.join("\n", rows));
+    }
+
+    /** The exact probability of an alarm, as a Markov chain. Each step takes one observation for each rate of bad ones. */
+    private static double alarmProbability(Cusum test, int observations, double... rates) {
+        int alarm = test.alarmScore();
+        double[] chances = new double[1 << rates.length];
+        int[][] next = new int[chances.length][alarm + 1];
+        for (int outcome = 0; outcome < chances.length; outcome++) {
+            List<Boolean> areBad = new ArrayList<>();
+            chances[outcome] = 1;
+            for (int i = 0; i < rates.length; i++) {
+                areBad.add(((outcome >> i) & 1) == 1);
+                chances[outcome] *= areBad.get(i) ? rates[i] : 1 - rates[i];
+            }
+            for (int score = 0; score <= alarm; score++) {
+                Tally tally = new Tally(0, 0, score, /* isNamed= */ false).after(test, areBad);
+                next[outcome][score] = score == alarm || tally.isNamed() ? alarm : tally.points();
+            }
+        }
+        double[] byScore = new double[alarm + 1];
+        byScore[0] = 1;
+        for (int step = 0; step < observations / rates.length; step++) {
+            double[] before = byScore;
+            byScore = new double[alarm + 1];
+            for (int outcome = 0; outcome < chances.length; outcome++) {
+                for (int score = 0; score <= alarm; score++) {
+                    byScore[next[outcome][score]] += before[score] * chances[outcome];
+                }
+            }
+        }
+        return byScore[alarm];
+    }
+
+    private static void assertDocumented(String text) throws IOException {
+        assertTrue(Files.readString(Path.of("../docs/explanation/court.md")).contains(text), text);
+    }
+
+    /** The added voter changes some verdicts. All the real voters that are named are wrong more often than right. */
     @Test
     @Tag("nightly")
     void voterThatAlwaysSaysYesIsNamedAmongRealJudges() throws IOException {
-        List<Verdict> alarms = alarmsAfter(realVotes().stream()
-                .map(votes -> Stream.concat(Stream.of(true), new TreeMap<>(votes).values().stream())
-                        .toList())
+        Hearings hearings = heard(realVotes("vote").stream()
+                .map(votes -> Stream.concat(Stream.of(true), votes.stream()).toList())
                 .toList());
 
-        List<Integer> named = IntStream.range(0, 40)
-                .filter(i -> alarms.stream().anyMatch(alarm -> alarm.accused().equals(key("arbiter " + i))))
-                .boxed()
-                .toList();
-        assertEquals(List.of(0, 4, 6, 14), named);
+        assertEquals(Set.of(0, 4, 6, 10, 14, 21, 23), Set.copyOf(hearings.named()));
     }
 
     /** Each of 39 people judged 108 pictures (Welinder and others, NIPS 2010). Each picture is a case before the whole roll. */
-    private static List<Map<Integer, Boolean>> realVotes() throws IOException {
+    private static List<List<Boolean>> realVotes(String column) throws IOException {
         Path file = Path.of("../../shared/data/votes-bluebirds.csv");
         Assumptions.assumeTrue(Files.exists(file), "skipped: the real votes are not at " + file);
+        List<String> lines = Files.readAllLines(file);
+        int index = Splitter.on(',').splitToList(lines.get(0)).indexOf(column);
         Table<Integer, Integer, Boolean> votes = TreeBasedTable.create();
-        for (String line : Iterables.skip(Files.readAllLines(file), 1)) {
+        for (String line : Iterables.skip(lines, 1)) {
             List<String> cells = Splitter.on(',').splitToList(line);
             votes.put(
                     Integer.valueOf(cells.get(0)),
                     Integer.valueOf(cells.get(1)),
-                    cells.get(2).equals("1"));
+                    cells.get(index).equals("1"));
         }
-        return votes.rowMap().values().stream().map(Map::copyOf).toList();
+        return votes.rowMap().values().stream()
+                .map(row -> List.copyOf(row.values()))
+                .toList();
     }
 
+    /** The court does not know the truth. The file numbers its voters from 1. */
     @Test
     @Tag("full")
-    void theRecordNamesFewRealJudges() throws IOException {
-        List<Map<Integer, Boolean>> cases = realVotes();
-        List<String> table = new ArrayList<>();
-        for (int percent : new int[] {5, 25, 50}) {
-            Cusum test = percent == 50
-                    ? TrackRecords.SEAT_TEST
-                    : Cusum.of(Rational.of(percent, 100), Rational.of(9, 10), 20);
-            List<Map<Integer, Boolean>> shuffled = new ArrayList<>(cases);
-            Random random = new Random(1);
-            int named = 0;
-            for (int order = 0; order < 100; order++) {
-                Collections.shuffle(shuffled, random);
-                named += named(shuffled, test);
-            }
-            table.add(String.format(
-                    Locale.ROOT,
-                    "| %d %% | %d | %.2f | %d |",
-                    percent,
-                    named(cases, test),
-                    named / 100.0,
-                    (test.alarmScore() + test.up() - 1) / test.up()));
+    void theCourtNamesOnlyRealJudgesThatAreNoBetterThanAGuess() throws IOException {
+        List<List<Boolean>> cases = realVotes("vote");
+        List<List<Boolean>> truths = realVotes("truth");
+        List<String> rows = new ArrayList<>();
+        for (int judge : new TreeSet<>(heard(cases).named())) {
+            double onYes = percentRight(cases, truths, judge, /* truth= */ true);
+            double onNo = percentRight(cases, truths, judge, /* truth= */ false);
+            rows.add(String.format(Locale.ROOT, "| %d | %.0f %% | %.0f %% |", judge + 1, onYes, onNo));
+            assertTrue(Math.min(onYes, onNo) <= 75 && onYes + onNo <= 120, rows::toString);
         }
-        assertTrue(Files.readAllLines(Path.of("../docs/explanation/court.md")).containsAll(table), table::toString);
+        assertDocumented("|---|---|---|\n" + String.join("\n", rows) + "\n\n");
     }
 
-    private static int named(List<Map<Integer, Boolean>> cases, Cusum test) {
-        Map<Integer, Integer> overall = new TreeMap<>();
-        Table<Boolean, Integer, Integer> scoresByVerdict = TreeBasedTable.create();
-        Set<Integer> named = new TreeSet<>();
-        for (Map<Integer, Boolean> votes : cases) {
-            boolean verdict = 2 * Collections.frequency(votes.values(), true) > votes.size();
-            for (Map<Integer, Integer> scores : List.of(overall, scoresByVerdict.row(verdict))) {
-                votes.forEach(
-                        (judge, vote) -> scores.put(judge, test.next(scores.getOrDefault(judge, 0), vote != verdict)));
-                named.addAll(Maps.filterValues(scores, test::isAlarm).keySet());
-            }
-        }
-        return named.size();
+    private static double percentRight(
+            List<List<Boolean>> cases, List<List<Boolean>> truths, int judge, boolean truth) {
+        return IntStream.range(0, cases.size())
+                .filter(item -> truths.get(item).get(judge) == truth)
+                .map(item -> cases.get(item).get(judge) == truth ? 100 : 0)
+                .average()
+                .orElseThrow();
     }
 }
