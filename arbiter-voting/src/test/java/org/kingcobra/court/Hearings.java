@@ -89,7 +89,8 @@ final class Hearings {
     void hearByLot(String claimant, String accused, Predicate<List<Integer>> isWanted, IntFunction<Vote> votes) {
         Client client = clients.apply(claimant);
         long number = client.call(new Accuse(key(accused), ""));
-        clients.apply(accused).call(new Contest(number, Optional.of(CourtCase.commitment(SECRET)), /* appealIfAbsent= */ false));
+        clients.apply(accused)
+                .call(new Contest(number, Optional.of(CourtCase.commitment(SECRET)), /* appealIfAbsent= */ false));
         CourtCase open = client.call(new LookUpCase(number));
         Digest chosen = IntStream.iterate(0, i -> i + 1)
                 .mapToObj(i -> Digest.hasher().add(i).digest())
@@ -116,8 +117,8 @@ final class Hearings {
     private void sit(CourtCase open, IntFunction<Vote> votes) {
         Map<Integer, Vote> cast = new TreeMap<>();
         open.awaited().forEach(key -> cast.put(roll.indexOf(key), votes.apply(roll.indexOf(key))));
-        cast.forEach(
-                (i, vote) -> arbiter(i).call(new SealVote(open.number(), 0, Panel.seal(roll.get(i), vote, SECRET))));
+        cast.forEach((i, vote) ->
+                arbiter(i).call(new SealVote(open.number(), 0, Panel.seal(roll.get(i), vote, SECRET))));
         cast.forEach((i, vote) -> arbiter(i).call(new RevealVote(open.number(), vote, SECRET)));
         harness.advance(Duration.ofMillis(1));
     }

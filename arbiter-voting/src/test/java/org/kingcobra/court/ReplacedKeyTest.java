@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.court.CourtFixture.HONEST;
 import static org.kingcobra.court.CourtFixture.POOR;
@@ -75,7 +76,7 @@ class ReplacedKeyTest {
         long number = buyer.dispute(buyer.buy(seller, POOR));
         seller.client.call(new Contest(number));
         Identity old = CourtFixture.identity("arbiter 0");
-        assertEquals(1, court.programs.get(old.id()).get().join());
+        assertEquals(1, requireNonNull(court.programs.get(old.id())).get().join());
         Client client = replace(court.harness, court.harness.client(old), NEW_KEY);
         assertRefused(CourtStatus.NOT_YOUR_TURN, client, new SealVote(number, 0, Digest.ZERO));
         Arbiter arbiter = isLost ? new Arbiter(client, NEW_KEY, HONEST) : new Arbiter(client, NEW_KEY, HONEST, old);

@@ -18,7 +18,8 @@ class StagedCasesTest {
     void aPartyCountsAsOneAccountAndItsOwnCasesNever() {
         PartyMarket market = new PartyMarket();
         Hearings court = new Hearings(market.harness, PartyMarket.ARBITERS, market::client);
-        List.of("eve 0", "eve 1", "bob 0").forEach(name -> market.mint(market.client(name).id(), 1_000));
+        List.of("eve 0", "eve 1", "bob 0")
+                .forEach(name -> market.mint(market.client(name).id(), 1_000));
 
         court.hear("eve 0", "eve 1", i -> vote(i > 0));
         assertEquals(0, court.track(0).votesAgainst());

@@ -127,8 +127,10 @@ public record Drift(long offsetMicros, int rounds, int score) {
      * wider. It uses the sums of the ends, because a rounded middle is biased by up to half a unit.
      */
     private static long[] offsetsMicros(List<Interval> readings) {
-        long sum = median(readings.stream().mapToLong(each -> each.lo() + each.hi()).toArray());
-        long width = Math.max(1, median(readings.stream().mapToLong(Interval::width).toArray()));
+        long sum = median(
+                readings.stream().mapToLong(each -> each.lo() + each.hi()).toArray());
+        long width =
+                Math.max(1, median(readings.stream().mapToLong(Interval::width).toArray()));
         return readings.stream()
                 .mapToLong(each -> micros(each.lo() + each.hi() - sum, Math.max(width, each.width())))
                 .toArray();
@@ -141,7 +143,9 @@ public record Drift(long offsetMicros, int rounds, int score) {
         }
         long rest = dividend % divisor;
         return dividend / divisor * ONE_MICROS
-                + (divisor <= Long.MAX_VALUE / ONE_MICROS ? rest * ONE_MICROS / divisor : rest / (divisor / ONE_MICROS));
+                + (divisor <= Long.MAX_VALUE / ONE_MICROS
+                        ? rest * ONE_MICROS / divisor
+                        : rest / (divisor / ONE_MICROS));
     }
 
     /** Sorts the values. Of two in the middle, it returns the greater. */

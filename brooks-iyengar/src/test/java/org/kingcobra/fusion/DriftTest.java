@@ -109,8 +109,12 @@ class DriftTest {
         for (int sensors : ShareOfTries.of(List.of(7, 8, 9, 12, 24))) {
             int hints = 0;
             for (int run = 0; run < 500; run++) {
-                int[] own = IntStream.range(0, sensors).map(sensor -> noise(100)).toArray();
-                hints += named(sensors, 80, (round, sensor) -> own[sensor] + noise(20)).isEmpty() ? 0 : 1;
+                int[] own =
+                        IntStream.range(0, sensors).map(sensor -> noise(100)).toArray();
+                hints += named(sensors, 80, (round, sensor) -> own[sensor] + noise(20))
+                                .isEmpty()
+                        ? 0
+                        : 1;
             }
             assertTrue(hints <= 10, sensors + " sensors: " + hints);
         }

@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 5fc5e06c09551554ee9988148b8b503e452763315dd1a6c658380c42af44c069
+group: ab7840691d330c0e1471edf7dc0bd78c116dc57c159e92549d52413afa153af0
 replicas:
-  0: localhost:25001
+  0: localhost:26501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 413f3e32858e1a1a22a6a7fe301c7cff7a43aae3ce2306d36880d104de203e9d
-  authority: c85aa8ad1d1177ed9f05d8709b1dc7812c3aff7812b66835a16d3ec932304f18
+  nonce: 679aa9dcc86c5b867b286225899131827a43aae3ce2306d36880d104de203e9d
+  authority: cdf715b1860a2f3107d9e82c3bcf34b4aa033f9de669758a8f1570e3ce2d196d
   keys:
-    0: 3f14d5c61d2e6d808a8e653d38257d77fd650956f994af70e4311cee11a738dc
+    0: 7823d120ebe70a4ad972c40f93fb05149439fec7846c6030f09f545f4e78e045
   parties: acme
   operators: acme
 rules:

@@ -208,7 +208,8 @@ public final class DeterminismCheck {
         }
         boolean isInObjectMethod = ObjectMethodCalls.isInObjectMethod(site);
         hazards.computeIfAbsent(signature, Hazard::of)
-                .filter(hazard -> !(isInObjectMethod && hazard.countsOnlyIfCalled()) && !hazard.isHarmless(site, reached))
+                .filter(hazard ->
+                        !(isInObjectMethod && hazard.countsOnlyIfCalled()) && !hazard.isHarmless(site, reached))
                 .or(() -> isInObjectMethod || !isOwn(site) ? Optional.empty() : objectMethods.hazardAt(site))
                 .ifPresent(hazard -> report.add(
                         site,

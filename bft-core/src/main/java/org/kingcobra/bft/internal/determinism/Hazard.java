@@ -219,8 +219,11 @@ enum Hazard {
                                 .allMatch(clock -> MethodCode.signature(clock).startsWith("java/time/Clock.fixed"));
             case SERIALIZATION -> site.code().method().name.equals("writeExternal"); // Only writeObject leads here.
             case ZIP_TIME ->
-                reached.isAlways(site, 1, entry -> entry.receiverOf().stream()
-                        .anyMatch(use -> use.signature().contains("Entry.setTimeLocal(")));
+                reached.isAlways(
+                        site,
+                        1,
+                        entry -> entry.receiverOf().stream()
+                                .anyMatch(use -> use.signature().contains("Entry.setTimeLocal(")));
             case CIPHER -> needsNoRandomBytes(site, reached);
             case RESOURCE -> namesOneResource(site, reached);
             default -> false;
@@ -230,8 +233,10 @@ enum Hazard {
 
     private static boolean needsNoRandomBytes(CodeSite init, ReachedCode reached) {
         Pattern safe = init.signature().contains("/AlgorithmParameter") ? FIXED_PADDING : NO_VECTOR;
-        Predicate<CodeSite> isSafe = name -> name.text().filter(safe.asMatchPredicate()).isPresent();
-        return reached.isAlways(init, 1, mode -> DECRYPTING.contains(mode.instruction().getOpcode()))
+        Predicate<CodeSite> isSafe =
+                name -> name.text().filter(safe.asMatchPredicate()).isPresent();
+        return reached.isAlways(
+                        init, 1, mode -> DECRYPTING.contains(mode.instruction().getOpcode()))
                 || reached.isAlways(
                         init,
                         0,
@@ -243,7 +248,10 @@ enum Hazard {
     private static boolean namesOneResource(CodeSite call, ReachedCode reached) {
         boolean isBundle = call.signature().startsWith(BUNDLE);
         return !call.calls(SEVERAL_RESOURCES)
-                && reached.isAlways(call, isBundle ? 0 : call.operands() - 1, name -> name.text().isPresent())
+                && reached.isAlways(
+                        call,
+                        isBundle ? 0 : call.operands() - 1,
+                        name -> name.text().isPresent())
                 && (!isBundle || reached.isAlways(call, 1, Hazard::isRootLocale));
     }
 

@@ -134,7 +134,8 @@ final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
                 instanceof FusionResult.Fused fused) {
             boolean[] isMiss = new boolean[reports.size()];
             fused.accused().forEach(accused -> isMiss[accused.sensor()] = true);
-            List<Drift> drifts = Drift.next(compared.stream().map(sensor -> sensor.drift).toList(), readings);
+            List<Drift> drifts =
+                    Drift.next(compared.stream().map(sensor -> sensor.drift).toList(), readings);
             for (int i = 0; i < isMiss.length; i++) {
                 compared.get(i).advance(round, drifts.get(i));
                 compared.get(i).score(round, isMiss[i]);
@@ -168,7 +169,8 @@ final class FaultSummary implements RoundReader.Sink, FusedRow.Sink {
                 .summaryStatistics();
         if (others.getCount() > 0) {
             lines.add(others.getCount() + (lines.isEmpty() ? "" : " more")
-                    + (others.getCount() == 1 ? " sensor is" : " sensors are") + " accused in at most " + others.getMax()
+                    + (others.getCount() == 1 ? " sensor is" : " sensors are") + " accused in at most "
+                    + others.getMax()
                     + " of " + rounds + " rounds; a channel would raise no alarm");
         }
         if (rounds >= Drift.LASTING_ROUNDS && 10 * withTooFewPeers > rounds) {

@@ -269,7 +269,8 @@ final class HalfWidthAdvice implements RoundReader.Sink {
         return DoubleStream.of(0, high / 1_000, high / 100, high / 10)
                 .mapToObj(intercept -> new Line(intercept, 1))
                 .min(Comparator.comparingDouble(shape -> (shape.intercept > 0 ? GAIN_OF_SUM : 1)
-                        * geometricMean(rounds, shape.times(toFuse(withoutOutages(rounds, shape), shape, OCCASIONAL)))));
+                        * geometricMean(
+                                rounds, shape.times(toFuse(withoutOutages(rounds, shape), shape, OCCASIONAL)))));
     }
 
     /** The multiple of a shape that the rounds need. It is infinite if the shape is 0 in too many of them. */
@@ -324,8 +325,8 @@ final class HalfWidthAdvice implements RoundReader.Sink {
 
     private Optional<HalfWidth> rounded(Line line) {
         try {
-            return Optional.of(new HalfWidth(
-                    roundedUp(line.intercept).multiply(resolution), roundedUp(100 * line.slope)));
+            return Optional.of(
+                    new HalfWidth(roundedUp(line.intercept).multiply(resolution), roundedUp(100 * line.slope)));
         } catch (IllegalArgumentException tooManyDigits) {
             return Optional.empty();
         }

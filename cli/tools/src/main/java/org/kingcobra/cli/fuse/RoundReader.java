@@ -240,7 +240,12 @@ final class RoundReader {
                 sink.round(
                         isTwice
                                 ? new RoundReadings(
-                                        round.label(), round.sensors(), round.given(), round.scale(), round.held(), false)
+                                        round.label(),
+                                        round.sensors(),
+                                        round.given(),
+                                        round.scale(),
+                                        round.held(),
+                                        false)
                                 : round);
             } else {
                 boolean isNumber = label.nanos().isEmpty()

@@ -26,8 +26,7 @@ record RoundReadings(
         boolean isLabelUnique) {
     /** The same round among fewer sensors. This one must list all. */
     RoundReadings among(List<Integer> roster) {
-        return new RoundReadings(
-                label, roster, roster.stream().map(given::get).toList(), scale, held, isLabelUnique);
+        return new RoundReadings(label, roster, roster.stream().map(given::get).toList(), scale, held, isLabelUnique);
     }
 
     FusionParameters parameters(int tau) {

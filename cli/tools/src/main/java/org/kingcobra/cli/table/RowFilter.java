@@ -13,7 +13,8 @@ record RowFilter(List<Condition> conditions) {
     record Condition(String text, int column, Pattern value, boolean isNegated) {
         /** A row that is too short for the condition meets it. */
         boolean excludes(TableRow row) {
-            return column < row.cells().size() && value.matcher(row.cell(column)).matches() == isNegated;
+            return column < row.cells().size()
+                    && value.matcher(row.cell(column)).matches() == isNegated;
         }
     }
 

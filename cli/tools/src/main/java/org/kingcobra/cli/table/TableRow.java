@@ -16,7 +16,8 @@ import org.kingcobra.bft.internal.text.SafeText;
  */
 public record TableRow(long line, List<String> cells, Optional<String> defect) {
     /** As ids, NULL and 1.2E+18 would merge different parties, and 7.0 beside 7 would split one. */
-    private static final Pattern NO_ID = Pattern.compile("|NULL|null|NaN|nan|NA|N/A|#N/A|<NA>|None|\\\\N|\\d+\\.0|\\d([.,]\\d+)?[eE]\\+\\d+");
+    private static final Pattern NO_ID =
+            Pattern.compile("|NULL|null|NaN|nan|NA|N/A|#N/A|<NA>|None|\\\\N|\\d+\\.0|\\d([.,]\\d+)?[eE]\\+\\d+");
 
     /** The cell, which is empty if the row is too short. */
     public String cell(int column) {

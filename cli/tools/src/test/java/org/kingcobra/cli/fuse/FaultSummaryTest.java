@@ -57,7 +57,8 @@ class FaultSummaryTest {
     /** The cells agree within 2 mV at rest, and scatter by 25 mV under load. Cell 7 lacks some millivolts. */
     private List<String> suspectsInBattery(int deficit) throws IOException {
         Random random = new Random(1);
-        double[] own = DoubleStream.generate(() -> 2 * random.nextGaussian()).limit(24).toArray();
+        double[] own =
+                DoubleStream.generate(() -> 2 * random.nextGaussian()).limit(24).toArray();
         own[7] -= deficit;
         Recording pack = new Recording(
                 200, 24, 7, (round, cell) -> 3_800 + own[cell] + (round % 10 == 0 ? 25 : 1) * random.nextGaussian());

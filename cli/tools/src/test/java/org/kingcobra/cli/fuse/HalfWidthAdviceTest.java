@@ -102,7 +102,8 @@ class HalfWidthAdviceTest {
     @Test
     void aSharedOutageLacksAQuorumAndADeadMeterIsStillNamed() throws IOException {
         Recording meters = meters(10, 3, 4, sensor -> 0).withFault(9, 150, 20, (round, sensor) -> 0);
-        String err = meters.fuse(folder, "--half-width=" + meters.advised(folder)).err();
+        String err =
+                meters.fuse(folder, "--half-width=" + meters.advised(folder)).err();
         assertTrue(err.contains("1 alarm, in round 153") && err.contains("180 of 200 rounds fuse"), err);
     }
 

@@ -56,7 +56,8 @@ public record FlowAnomaly<P>(P party, List<P> ring, long sharePpm, long medianPp
      * @param peers parties that should behave alike; those without payments are ignored
      */
     public static <P extends Comparable<P>> List<FlowAnomaly<P>> among(MoneyFlowGraph<P> graph, Collection<P> peers) {
-        ToIntFunction<P> partners = peer -> graph.payers[graph.index(peer)].length + graph.edgesFrom(peer).size();
+        ToIntFunction<P> partners = peer ->
+                graph.payers[graph.index(peer)].length + graph.edgesFrom(peer).size();
         List<P> active = new TreeSet<>(peers)
                 .stream()
                         .filter(peer -> graph.contains(peer) && graph.turnover(peer) > 0)
@@ -73,15 +74,21 @@ public record FlowAnomaly<P>(P party, List<P> ring, long sharePpm, long medianPp
             while (end < counts.length && counts[end] == counts[start]) {
                 end++;
             }
-            long[] near = rings.subList(Math.max(0, start - NEIGHBOURS), Math.min(counts.length, end + NEIGHBOURS)).stream()
-                    .mapToLong(Ring::sharePpm)
-                    .sorted()
-                    .toArray();
+            long[] near =
+                    rings.subList(Math.max(0, start - NEIGHBOURS), Math.min(counts.length, end + NEIGHBOURS)).stream()
+                            .mapToLong(Ring::sharePpm)
+                            .sorted()
+                            .toArray();
             long median = near[near.length / 2];
             long deviation = deviation(near);
             IntStream.range(start, end)
                     .mapToObj(i -> new FlowAnomaly<>(
-                            active.get(i), rings.get(i).members(), rings.get(i).sharePpm(), median, deviation, near.length))
+                            active.get(i),
+                            rings.get(i).members(),
+                            rings.get(i).sharePpm(),
+                            median,
+                            deviation,
+                            near.length))
                     .filter(anomaly -> anomaly.scoreThousandths() > THRESHOLD_THOUSANDTHS)
                     .forEach(found::add);
         }

@@ -37,7 +37,8 @@ final class RingSearch<P extends Comparable<P>> {
                     .sorted(Comparator.comparingLong(edge -> -edge.amount()))
                     .limit(PAYEES_MAX)
                     .toList();
-            payees[payer] = largest.stream().mapToInt(edge -> graph.index(edge.payee())).toArray();
+            payees[payer] =
+                    largest.stream().mapToInt(edge -> graph.index(edge.payee())).toArray();
             amounts[payer] = largest.stream().mapToLong(Edge::amount).toArray();
         }
     }

@@ -45,7 +45,8 @@ class FlowAnomalyTest {
     @ValueSource(ints = {2, 3, 6, 7})
     void aRingOfUpToSixIsNamedInTheOrderOfItsPayments(int size) {
         trade(3_000, () -> random.nextInt(300));
-        List<Integer> ring = IntStream.range(0, size).map(i -> 50 - 7 * i).boxed().toList();
+        List<Integer> ring =
+                IntStream.range(0, size).map(i -> 50 - 7 * i).boxed().toList();
         plant(ring, 100_000);
 
         List<FlowAnomaly<Integer>> found = anomalies();
@@ -84,7 +85,8 @@ class FlowAnomalyTest {
     @CsvSource({"false, 6000", "false, 30000", "true, 10000", "true, 30000"})
     void mostOfTwentyRingsAreFoundAndMostFlagsAreRight(boolean isSkewed, int payments) {
         trade(payments, () -> isSkewed ? (int) StrictMath.pow(PARTIES, random.nextDouble()) : random.nextInt(PARTIES));
-        List<Integer> members = new ArrayList<>(IntStream.range(0, PARTIES).boxed().toList());
+        List<Integer> members =
+                new ArrayList<>(IntStream.range(0, PARTIES).boxed().toList());
         Collections.shuffle(members, random);
         List<List<Integer>> rings = IntStream.range(0, 20)
                 .mapToObj(i -> members.subList(6 * i, 6 * i + 3 + i % 4))
@@ -95,7 +97,8 @@ class FlowAnomalyTest {
         long found = rings.stream()
                 .filter(ring -> 2 * ring.stream().filter(flagged::contains).count() > ring.size())
                 .count();
-        long right = rings.stream().flatMap(List::stream).filter(flagged::contains).count();
+        long right =
+                rings.stream().flatMap(List::stream).filter(flagged::contains).count();
         String result = found + " of 20 rings are found, and " + right + " of " + flagged.size() + " flags are right";
         assertTrue(found >= 16 && 2 * right >= flagged.size(), result);
     }
