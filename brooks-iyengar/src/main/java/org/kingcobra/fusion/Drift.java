@@ -1,8 +1,5 @@
 package org.kingcobra.fusion;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
-import com.google.common.primitives.Longs;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -53,17 +50,15 @@ public record Drift(long offsetMicros, int rounds, int score) {
      * @throws IllegalArgumentException if one is out of range
      */
     public Drift {
-        checkArgument(
-                offsetMicros >= -OFFSET_MAX_MICROS
-                        && offsetMicros <= OFFSET_MAX_MICROS
-                        && rounds >= 0
-                        && rounds <= MEMORY_ROUNDS
-                        && score >= 0
-                        && score <= 2 * LASTING_ROUNDS,
-                "expected a state that the test can reach, got offset %s, rounds %s and score %s",
-                offsetMicros,
-                rounds,
-                score);
+        if (offsetMicros < -OFFSET_MAX_MICROS
+                || offsetMicros > OFFSET_MAX_MICROS
+                || rounds < 0
+                || rounds > MEMORY_ROUNDS
+                || score < 0
+                || score > 2 * LASTING_ROUNDS) {
+            throw new IllegalArgumentException("expected a state that the test can reach, got offset " + offsetMicros
+                    + ", rounds " + rounds + " and score " + score);
+        }
     }
 
     /** Whether the score is at least {@link #LASTING_ROUNDS}. */
@@ -80,7 +75,10 @@ public record Drift(long offsetMicros, int rounds, int score) {
      */
     public static List<Drift> next(List<Drift> states, List<Interval> readings) {
         int count = readings.size();
-        checkArgument(states.size() == count, "expected %s states, one for each reading, got %s", count, states.size());
+        if (states.size() != count) {
+            throw new IllegalArgumentException(
+                    "expected " + count + " states, one for each reading, got " + states.size());
+        }
         if (count < SENSORS_MIN) {
             return states;
         }
@@ -96,7 +94,7 @@ public record Drift(long offsetMicros, int rounds, int score) {
         long deviation = median(
                 Arrays.stream(offsets).map(offset -> Math.abs(offset - center)).toArray());
         // 8 median deviations are 5.4 sigma. Few peers estimate the deviation badly, so they need more.
-        long least = Longs.max(8 * deviation + 64 * deviation / count, noise / 2, OFFSET_MIN_MICROS);
+        long least = Math.max(8 * deviation + 64 * deviation / count, Math.max(noise / 2, OFFSET_MIN_MICROS));
         // Over a quarter of the sensors on one side are a group, such as a second room, and none of them stands out.
         int quarter = (count + 3) / 4;
         long below = Math.max(least, 3 * (center - ascending[quarter]));
@@ -118,7 +116,7 @@ public record Drift(long offsetMicros, int rounds, int score) {
     }
 
     private long offsetAfter(long nowMicros, long stepMax) {
-        long step = Longs.constrainToRange(nowMicros - offsetMicros, -stepMax, stepMax);
+        long step = Math.max(-stepMax, Math.min(stepMax, nowMicros - offsetMicros));
         return offsetMicros + step / roundsAfter();
     }
 

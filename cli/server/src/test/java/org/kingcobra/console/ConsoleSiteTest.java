@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.console.ConsolePageTest.assertHas;
@@ -183,7 +184,7 @@ class ConsoleSiteTest {
         assertHas(open("/"), "Partial view", "payment-" + own);
         assertHas(open(path("bob")), "Partial view", "<b>private</b>");
         assertHas(open(site(), "/payment/" + other, ConsoleSite.Outcome.NOT_FOUND), "hides it from this key");
-        String coin = Iterables.getLast(links(open("/payment/" + own), ""));
+        String coin = requireNonNull(Iterables.getLast(links(open("/payment/" + own), "")));
         assertHas(open(coin), "Its present holder is private");
         reader = harness.client("bob");
         assertHas(open(coin), "Older payments are private");

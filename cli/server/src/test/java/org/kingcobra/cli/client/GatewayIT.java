@@ -57,8 +57,13 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
+import org.kingcobra.mac.LedgerQueries.StatementOf;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.testing.Programs;
 import picocli.CommandLine;
 
@@ -154,7 +159,7 @@ class GatewayIT {
         List<String> run(TextClient client) throws Exception;
     }
 
-    private record End(List<String> replies, Map<String, Digest> roots) {}
+    private record End(List<String> replies, Map<String, Digest> roots, List<Object> ledger) {}
 
     private static End endOf(Way way) throws Exception {
         try (TextGroup group = new TextGroup()) {
@@ -170,7 +175,18 @@ class GatewayIT {
             List<String> replies = way.run(group.as("gateway"));
             Map<String, Digest> roots = new TreeMap<>(group.status().stateRoots());
             assertNotNull(roots.remove("host")); // It remembers those batches.
-            return new End(replies, roots);
+            // The salts of its hops derive from the signatures of envelopes, so the ledger is compared by its content.
+            assertNotNull(roots.remove("mac"));
+            Client mint = group.client("authority");
+            List<Object> ledger = new ArrayList<>(List.of(mint.call(new TotalSupply())));
+            ledger.addAll(mint.call(new RecentPayments(Optional.empty(), Long.MAX_VALUE))
+                    .payments());
+            for (String name : List.of("gateway", "alice", "bob")) {
+                ClientId account = group.client(name).id();
+                ledger.add(mint.call(new StatementOf(account, 0, Optional.empty())));
+                ledger.add(mint.call(new HoldingsOf(account)));
+            }
+            return new End(replies, roots, ledger);
         }
     }
 
@@ -181,7 +197,8 @@ class GatewayIT {
                 .map(parts -> "REPLY:" + parts[1] + " " + client.execute(parts[2], Optional.of(parts[1]), 0))
                 .toList());
         assertEquals("REPLY:9 OK 65", direct.replies().get(9));
-        assertEquals(8, direct.roots().size());
+        assertEquals(7, direct.roots().size());
+        assertTrue(direct.ledger().size() > 10, direct.ledger()::toString);
         assertEquals(direct, endOf(client -> {
             try (LineServer server = server(client, 1, WAIT_MILLIS)) {
                 return talk(server, String.join("\r\n", SCRIPT) + "\n\n");
