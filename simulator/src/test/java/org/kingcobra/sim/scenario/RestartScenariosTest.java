@@ -245,6 +245,17 @@ class RestartScenariosTest {
         assertEquals(List.of(), Simulation.run(Scenario.parse(replay)).violations());
     }
 
+    /** Replica 1 has nine heavy batches left to execute when its turn comes. */
+    @Test
+    void aLaggingReplicaMayLoseItsTurnAsLeader() {
+        String replay =
+                "v2:4:8418872228176633279:heavy:8.16.2.1048576.4.1000000.500000.5000000+100.0.0+term2000000d65536"
+                        + ":5.20.4.62500+instances3:14000000:within:links,0-ever,200,300,0,0,0"
+                        + "+client,1,5922339-6410669,VANISHING+client,2,4605200-4605242,PARTIAL";
+
+        assertEquals(List.of(), Simulation.run(Scenario.parse(replay)).violations());
+    }
+
     /** Replica 1 wakes up in a membership whose leader has left the group since. It sees that link close. */
     @Test
     void aReplicaThatSleptThroughTheRemovalOfItsLeaderHasAReasonToLeaveIt() {

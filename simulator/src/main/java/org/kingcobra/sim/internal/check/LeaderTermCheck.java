@@ -32,6 +32,7 @@ public final class LeaderTermCheck implements Check {
     /** How far each replica has executed, from its state transfer until it has caught up. */
     private final Map<Integer, Long> catchingUp = new TreeMap<>();
 
+    private final Map<Integer, Long> executedSequences = new TreeMap<>();
     private long newestSequence;
 
     /** Whether the leader was still catching up at its SYNC. Rule 7 counts it as silent. */
@@ -48,6 +49,7 @@ public final class LeaderTermCheck implements Check {
         if (event instanceof Executed executed) {
             batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(executed.execution()));
             newestSequence = Math.max(newestSequence, executed.sequence());
+            executedSequences.put(executed.replicaId(), executed.sequence());
             catchingUp.replace(executed.replicaId(), executed.sequence());
             catchingUp.remove(executed.replicaId(), newestSequence);
         } else if (event instanceof SimEvent.Restored restored) {
@@ -72,6 +74,7 @@ public final class LeaderTermCheck implements Check {
     private void judge(long atMicros, int replicaId, Slot next) {
         long termsMicros = LongStream.range(beganBehind ? regency + 1 : regency, next.regency())
                         .filter(turn -> !mayBePassedOver(new Slot(next.membership(), turn, 0)))
+                        .filter(turn -> turn == regency || !isLagging(new Slot(next.membership(), turn, 0)))
                         .count()
                 * context.settings().termMicros();
         if (atMicros - sinceMicros < termsMicros
@@ -84,6 +87,12 @@ public final class LeaderTermCheck implements Check {
                     "regency " + next.regency() + " starts " + (atMicros - sinceMicros) + " us after regency " + regency
                             + ", and a term is " + context.settings().termMicros() + " us"));
         }
+    }
+
+    /** A leader that is a window behind cannot propose, so it counts as silent and loses its turn before its SYNC. */
+    private boolean isLagging(Slot turn) {
+        return newestSequence - executedSequences.getOrDefault(context.leader(turn), newestSequence)
+                >= context.settings().window();
     }
 
     /** A leader that f+1 replicas take for far may lose its turn, even after it has sent its SYNC. */
