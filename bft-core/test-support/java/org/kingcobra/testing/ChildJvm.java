@@ -1,8 +1,14 @@
 package org.kingcobra.testing;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Builds the command line of a JVM that a test starts, with this JVM's JDK and class path. */
 public final class ChildJvm {
@@ -30,6 +36,29 @@ public final class ChildJvm {
     public ChildJvm with(String... options) {
         words.addAll(List.of(options));
         return this;
+    }
+
+    /** Runs the JVM of another JDK. Call it before {@link #under}. */
+    public ChildJvm on(Path home) {
+        words.set(0, home.resolve("bin/java").toString());
+        return this;
+    }
+
+    /**
+     * The home of a JDK with another feature release, from {@code OTHER_JAVA_HOME} or from /usr/lib/jvm. One of the two
+     * releases is 17. The test is skipped without such a JDK.
+     */
+    public static Path otherRelease() {
+        String wanted = Runtime.version().feature() == 17 ? "25" : "17";
+        Optional<Path> home = Optional.ofNullable(System.getenv("OTHER_JAVA_HOME"))
+                .map(Path::of)
+                .or(() -> Stream.ofNullable(new File("/usr/lib/jvm").listFiles())
+                        .flatMap(Arrays::stream)
+                        .filter(jdk -> jdk.getName().contains("-" + wanted + "-") && new File(jdk, "bin/java").exists())
+                        .map(File::toPath)
+                        .findFirst());
+        assumeTrue(home.isPresent(), "set OTHER_JAVA_HOME to a JDK " + wanted);
+        return home.orElseThrow();
     }
 
     /** Lets another program start the JVM, such as a shell that sets a limit. */

@@ -14,7 +14,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param expiryMicros agreed time at which the receipt ends; at most as far ahead as an escrow's deadline
  */
 public record Goods(ClientId issuer, String commodity, long quantity, long expiryMicros) {
-    private static final Pattern COMMODITY = Pattern.compile("\\p{Alnum}[\\w./-]{0,63}");
+    private static final Pattern COMMODITY = Pattern.compile("[A-Za-z0-9][\\w./-]{0,63}");
 
     /**
      * Checks the values.

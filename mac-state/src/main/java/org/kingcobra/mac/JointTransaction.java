@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
@@ -328,8 +329,13 @@ public final class JointTransaction {
                                     new JointTransaction(signed.terms.ledger, signed.terms.parts, signed.signatures)),
                             Decoded::invalid);
         } catch (IllegalArgumentException e) {
-            return Decoded.invalid("expected a joint transaction: " + e.getMessage());
+            return invalid(e);
         }
+    }
+
+    @DeterminismExemption("the ledger drops this text, and only clients show it")
+    private static Decoded<JointTransaction> invalid(IllegalArgumentException cause) {
+        return Decoded.invalid("expected a joint transaction: " + cause.getMessage());
     }
 
     @Override

@@ -23,6 +23,9 @@ public record ChangeSetting(String name, String value) {
     /** The group's own setting: the MiB that all services may store together. It can only grow. */
     public static final String STORED_MEBIBYTES_MAX = "storedMebibytesMax";
 
+    /** The group's own setting: the Java feature release of its replicas, such as 17. See docs/how-to/upgrade-java.md. */
+    public static final String JAVA_RELEASE = "javaRelease";
+
     /** Follows the service's name in the name of this command. */
     public static final String COMMAND = ".ChangeSetting";
 

@@ -25,8 +25,8 @@ import org.kingcobra.testing.Programs;
 class DeterministicServicesTest {
     @Test
     void theStandardServicesPass() throws UsageException {
-        Services.checkDeterminism(StandardServices.mounts(StandardServices.settings(List.of())));
-        Services.checkDeterminism(
+        Services.checkPortability(StandardServices.mounts(StandardServices.settings(List.of())));
+        Services.checkPortability(
                 List.of(StockExchange.mount(Identities.generate().id())));
     }
 
@@ -38,7 +38,7 @@ class DeterministicServicesTest {
                 new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
             Constructor<?> constructor = loader.loadClass(name).getDeclaredConstructor(Definition.class);
             constructor.setAccessible(true);
-            Services.checkDeterminism(List.of(Services.mount(service -> create(constructor, service))));
+            Services.checkPortability(List.of(Services.mount(service -> create(constructor, service))));
         }
     }
 

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -71,9 +73,21 @@ final class ReplicaProcess {
         }
     }
 
+    boolean hasEnded() {
+        return process == null || !process.isAlive();
+    }
+
+    String log() {
+        try {
+            return Files.readString(log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     boolean isReady() {
-        if (process == null || !process.isAlive()) {
-            throw new AssertionError("replica " + id + " has ended: read " + log.toAbsolutePath());
+        if (hasEnded()) {
+            throw new AssertionError("replica " + id + " has ended: " + log().substring(Math.max(0, log().length() - 2_000)));
         }
         return health().equals("ready");
     }

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.determinism;
 
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -70,7 +71,7 @@ enum Hazard {
             kotlin/text/StringsKt.appendln
             org/kingcobra/bft/logging/HandlerLogs.isRepeat
             """),
-    LOCALE("uses the locale of the host: pass Locale.ROOT, as in String.format(Locale.ROOT, ...)", """
+    LOCALE("uses the locale of the host: use Guava's Ascii to change case, or pass Locale.ROOT, as in String.format(Locale.ROOT, ...)", """
             java/lang/String.(to(Lower|Upper)Case[(][)]|formatted)
             java/(lang/String|io/Print(Stream|Writer)|text/MessageFormat).(format|printf)[(]Ljava/lang/String;
             java/util/Locale.getDefault
@@ -154,9 +155,9 @@ enum Hazard {
             """);
 
     static final String BUNDLE = "java/util/ResourceBundle.getBundle(";
+    static final Pattern NUMERIC_DATE = Pattern.compile("(?!.*MMM)(?:[uyMdHmsSXx\\W]|'[^']*')*");
 
     private static final Pattern PLAIN_FORMAT = Pattern.compile("(?:[^%]++|%[-#0-9$.]*[sbcxo%])*+");
-    private static final Pattern NUMERIC_DATE = Pattern.compile("(?!.*MMM)(?:[uyMdHmsSXx\\W]|'[^']*')*");
     private static final Pattern FIXED_ZONE = Pattern.compile("(Z|UTC|GMT)?([-+][0-9:]+)?");
     private static final Pattern SEVERAL_RESOURCES = Pattern.compile(".*([Rr]esources[(]|ResourceBundle[$]Control;)");
 
@@ -189,6 +190,12 @@ enum Hazard {
     /** A library mostly has the other hazards in its assertions, error messages and caches. */
     boolean isErrorInLibraries() {
         return this == CLOCK || this == RANDOMNESS || this == ZIP_TIME || this == CIPHER || this == FILES;
+    }
+
+    /** Such a hazard is only a warning in a library, unless the replicas run different Java releases. */
+    boolean dependsOnRelease() {
+        return EnumSet.of(CHARSET, ZONE, DIGITS, CURRENCIES, ROUNDING, ZONE_RULES, LOCALE_DATA, TABLES)
+                .contains(this);
     }
 
     /** Inside {@code hashCode} and {@code toString}, {@link ObjectMethodCalls} judges these. */

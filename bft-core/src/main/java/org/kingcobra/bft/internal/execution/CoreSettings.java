@@ -1,8 +1,11 @@
 package org.kingcobra.bft.internal.execution;
 
+import static org.kingcobra.bft.service.ChangeSetting.JAVA_RELEASE;
 import static org.kingcobra.bft.service.ChangeSetting.STORED_MEBIBYTES_MAX;
 
+import com.google.common.collect.ImmutableMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Context;
@@ -12,6 +15,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.internal.governance.JavaRelease;
 import org.kingcobra.bft.internal.governance.StorageLimit;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.ListLateWork;
@@ -23,8 +27,8 @@ import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 
 /**
- * The typed requests of the executor itself. It answers {@link ListLateWork}, and offers the {@link StorageLimit} as a group
- * setting, through the same two requests as a service offers its settings. It passes the requests about clients to the
+ * The typed requests of the executor itself. It answers {@link ListLateWork}, and offers the {@link StorageLimit} and the
+ * {@link JavaRelease} as group settings, through the same two requests as a service offers its settings. It passes the requests about clients to the
  * {@link PermitService}.
  */
 final class CoreSettings implements RequestTarget {
@@ -33,14 +37,14 @@ final class CoreSettings implements RequestTarget {
     private static final String LATE_WORK = RecordCodec.of(ListLateWork.class).name();
 
     private final PermitService clients;
-    private final StorageLimit limit;
+    private final CoreState state;
     private final boolean hasAuthority;
     private final Supplier<ListLateWork.Listing> lateWork;
 
     CoreSettings(
-            StorageLimit limit, boolean hasAuthority, Supplier<ListLateWork.Listing> lateWork, PermitService clients) {
+            CoreState state, boolean hasAuthority, Supplier<ListLateWork.Listing> lateWork, PermitService clients) {
         this.clients = clients;
-        this.limit = limit;
+        this.state = state;
         this.hasAuthority = hasAuthority;
         this.lateWork = lateWork;
     }
@@ -54,7 +58,7 @@ final class CoreSettings implements RequestTarget {
 
     @Override
     public boolean hasSetting(String name) {
-        return name.equals(STORED_MEBIBYTES_MAX) && hasLimit();
+        return values().containsKey(name) && hasLimit();
     }
 
     private boolean isAboutClients(NamedRequest request) {
@@ -62,7 +66,7 @@ final class CoreSettings implements RequestTarget {
     }
 
     private boolean hasLimit() {
-        return limit.bytesMax() < Long.MAX_VALUE;
+        return state.storageLimit.bytesMax() < Long.MAX_VALUE;
     }
 
     /** Without an authority, no client can send the command. */
@@ -90,8 +94,13 @@ final class CoreSettings implements RequestTarget {
         } else if (!command.client().equals(ClientId.AUTHORITY)) {
             return context.propose(request.encode());
         }
-        limit.raiseTo(mebibytesOf(request));
-        return Reply.done(RecordCodec.of(ActiveSetting.class).encode(current()));
+        ChangeSetting change = decode(request);
+        if (change.name().equals(JAVA_RELEASE)) {
+            state.javaRelease.set(numberOf(change));
+        } else {
+            state.storageLimit.raiseTo(numberOf(change));
+        }
+        return Reply.done(RecordCodec.of(ActiveSetting.class).encode(current(change.name())));
     }
 
     @Override
@@ -108,12 +117,19 @@ final class CoreSettings implements RequestTarget {
         if (query.name().equals(LATE_WORK)) {
             return Reply.done(RecordCodec.of(ListLateWork.Listing.class).encode(lateWork.get()));
         }
-        return Reply.done(
-                RecordCodec.of(ChangeSetting.Settings.class).encode(new ChangeSetting.Settings(List.of(current()))));
+        List<ActiveSetting> all = values().keySet().stream().map(this::current).toList();
+        return Reply.done(RecordCodec.of(ChangeSetting.Settings.class).encode(new ChangeSetting.Settings(all)));
     }
 
-    private ActiveSetting current() {
-        return new ActiveSetting(CoreState.NAME, STORED_MEBIBYTES_MAX, Long.toString(limit.bytesMax() >> 20));
+    private Map<String, Long> values() {
+        long mebibytes = state.storageLimit.bytesMax() >> 20;
+        return state.javaRelease.get() == 0
+                ? ImmutableMap.of(STORED_MEBIBYTES_MAX, mebibytes)
+                : ImmutableMap.of(JAVA_RELEASE, state.javaRelease.get(), STORED_MEBIBYTES_MAX, mebibytes);
+    }
+
+    private ActiveSetting current(String name) {
+        return new ActiveSetting(CoreState.NAME, name, String.valueOf(values().get(name)));
     }
 
     @Override
@@ -121,20 +137,31 @@ final class CoreSettings implements RequestTarget {
         if (isAboutClients(request)) {
             clients.handlers().check(request);
         } else if (request.name().equals(COMMAND)) {
-            limit.check(mebibytesOf(request));
+            ChangeSetting change = decode(request);
+            long number = numberOf(change);
+            if (change.name().equals(STORED_MEBIBYTES_MAX)) {
+                state.storageLimit.check(number);
+            }
         }
     }
 
-    private static long mebibytesOf(NamedRequest request) {
+    private ChangeSetting decode(NamedRequest request) {
         ChangeSetting change = RecordCodec.of(ChangeSetting.class)
                 .tryDecode(request.body())
                 .orElseThrow(() -> new RefusedException(
                         CoreStatus.MALFORMED_COMMAND, CoreReason.INVALID_REQUEST.with(COMMAND, 1, CoreState.NAME)));
         RefusedException.unless(
-                change.name().equals(STORED_MEBIBYTES_MAX),
+                values().containsKey(change.name()),
                 CoreStatus.MALFORMED_COMMAND,
-                CoreReason.NO_SUCH_SETTING.with(STORED_MEBIBYTES_MAX));
-        return ChangeSetting.wholeNumber(1, Integer.MAX_VALUE).apply(change.value());
+                CoreReason.NO_SUCH_SETTING.with(String.join(", ", values().keySet())));
+        return change;
+    }
+
+    private long numberOf(ChangeSetting change) {
+        return change.name().equals(JAVA_RELEASE)
+                ? ChangeSetting.wholeNumber(JavaRelease.OLDEST, JavaRelease.newestAt(state.time.get().nowMicros()))
+                        .apply(change.value())
+                : ChangeSetting.wholeNumber(1, Integer.MAX_VALUE).apply(change.value());
     }
 
     /** Its requests have no constructor that could reject them. */

@@ -19,6 +19,7 @@ import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.governance.Approvals;
 import org.kingcobra.bft.internal.governance.Configurations;
 import org.kingcobra.bft.internal.governance.Erasure;
+import org.kingcobra.bft.internal.governance.JavaRelease;
 import org.kingcobra.bft.internal.governance.Memberships;
 import org.kingcobra.bft.internal.governance.PartyKeys;
 import org.kingcobra.bft.internal.governance.PermitTable;
@@ -67,6 +68,7 @@ final class CoreState {
             .addAll(Sanctions.COLLECTIONS)
             .addAll(ReplicaAvailability.COLLECTIONS)
             .addAll(StorageLimit.COLLECTIONS)
+            .addAll(JavaRelease.COLLECTIONS)
             .add(SettingVotes.COLLECTION)
             .build();
 
@@ -91,6 +93,7 @@ final class CoreState {
     final Sanctions sanctions;
     final ReplicaAvailability attendance;
     final StorageLimit storageLimit;
+    final JavaRelease javaRelease;
     final SettingVotes settingVotes;
 
     /** Its maps on disk. */
@@ -127,14 +130,15 @@ final class CoreState {
                 configurations,
                 key -> parties.isSuspended(key)
                         || convictions.convictedMembers().contains(key));
+        javaRelease = new JavaRelease(space, configurations);
         settingVotes = new SettingVotes(space);
         space.enter(Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ADDED_LATER));
         maps = List.copyOf(space.collections(RunMap.class));
     }
 
     /**
-     * Takes over the state that outlives a group: its time, its convictions, the numbers of its events, its client policy and its
-     * services' versions. The replicas, their announcements and the clients' results stay behind.
+     * Takes over the state that outlives a group: its time, its convictions, the numbers of its events, its client policy, its
+     * Java release and its services' versions. The replicas, their announcements and the clients' results stay behind.
      *
      * @param lastOperation no client of the old group has used a higher number, so none up to it is ever executed here
      * @param clockMicros the time of the recovery. Ids continue from it, because no service gives out one each microsecond.
@@ -151,6 +155,7 @@ final class CoreState {
         sweeps.inherit(old.sweeps);
         approvals.inherit(old.approvals);
         versions.inherit(old.versions);
+        javaRelease.set(old.javaRelease.get());
         convictions.inherit(old.convictions, old.sanctions.sanctioned());
         clients.expireUpTo(lastOperation);
         space.journal().commit();

@@ -96,6 +96,7 @@ public final class ReplicaNode {
     private final FaultReporter faultReporter;
     private final AddressCheck addresses;
     private final ReplayDivergenceCheck answers;
+    private final JavaReleaseCheck javaRelease;
     private final CheckpointStates checkpoints;
     private final CheckpointSchedule schedule;
 
@@ -178,6 +179,8 @@ public final class ReplicaNode {
         versionAnnouncer.read(executor);
         faultReporter.read(executor);
         answers = new ReplayDivergenceCheck(boot.incarnation().records(), executor.sequence(), barrier);
+        javaRelease = new JavaReleaseCheck(config, io);
+        javaRelease.restored(executor);
         readTime();
         checkpoints = new CheckpointStates(config.transfer().chunkBytes());
         schedule = new CheckpointSchedule(config.order(), executor.pageBytes());
@@ -387,6 +390,7 @@ public final class ReplicaNode {
                 transfer.nextWakeMicros(),
                 reconfigurations.nextWakeMicros(),
                 versionAnnouncer.nextWakeMicros(),
+                javaRelease.nextWakeMicros(),
                 faultReporter.nextWakeMicros());
         return Math.min(order.nextWakeMicros(), checkpoints.isBusy() ? nowMicros : next);
     }
@@ -614,6 +618,10 @@ public final class ReplicaNode {
         if (!isPaused()) {
             order.roundTrips().takeProbe(nowMicros).ifPresent(this::broadcast);
         }
+        if (!transfer.isUnderWay()) { // A newer state may have a release that fits.
+            javaRelease.check(executor, storedCheckpoint);
+        }
+        javaRelease.hasten(executor, nowMicros);
         reconfigurations.endorse(executor, nowMicros);
         if (!isReplaying()) {
             versionAnnouncer.announce(executor, nowMicros);
@@ -714,7 +722,7 @@ public final class ReplicaNode {
     }
 
     private void executeDeferred() {
-        while (!deferred.isEmpty() && transfer.hasAllPages() && hasSpaceForPages()) {
+        while (!deferred.isEmpty() && transfer.hasAllPages() && hasSpaceForPages() && javaRelease.allowsNextBatch(executor)) {
             execute(deferred.remove());
         }
     }
@@ -759,7 +767,7 @@ public final class ReplicaNode {
     private BatchOutcome apply(DecidedBatch batch) {
         BatchOutcome execution = executor.apply(batch);
         schedule.flushed(executor.flushedBytes());
-        if (schedule.isDue(batch.sequence(), executor::changedAt)) {
+        if (javaRelease.switchesAfter(executor) || schedule.isDue(batch.sequence(), executor::changedAt)) {
             schedule.taken(batch.sequence(), checkpoints.freeze(executor));
         } else if (config.order().mayCheckpointAt(batch.sequence())) {
             executor.updatePages();
@@ -853,6 +861,7 @@ public final class ReplicaNode {
         checkpoints.restored(state);
         answers.restored(sequence, lastAnswered());
         executor = transferred;
+        javaRelease.restored(executor);
         onStateChanged();
 
         scheduleAfter(state);

@@ -72,6 +72,7 @@ class DeterminismRulesTest {
             com.library | Text | static Set<String> words() { return Set.of("a", "b"); } \
                 static Object first(Set<?> all) { return all.iterator().next(); } \
                 static String upper(String text) { assert text != null; return text.toUpperCase() + words(); } \
+                static String fold(String text) { return text.toLowerCase(Locale.ROOT); } \
                 static long stamp() { return System.nanoTime() + System.currentTimeMillis(); }
             """;
 
@@ -112,7 +113,13 @@ class DeterminismRulesTest {
         return IntStream.range(0, idioms.size())
                 .mapToObj(i -> DynamicTest.dynamicTest(idioms.get(i).toString(), () -> {
                     String verdict = verdict("Idiom" + i);
-                    assertTrue(verdict.contains(idioms.get(i).get(0)), () -> idioms.get(i) + ": " + verdict);
+                    if (verdict.equals("passes")) {
+                        verdict += DeterminismCheck.unportableCalls(List.of(mount("Idiom" + i)))
+                                .map(calls -> " on one release: " + calls)
+                                .orElse(" on every release");
+                    }
+                    String expected = idioms.get(i).get(0);
+                    assertTrue(verdict.contains(expected), idioms.get(i) + ": " + verdict);
                 }));
     }
 

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
@@ -130,7 +131,7 @@ final class InMemoryGroup {
             };
         });
         ExecutionLimits rules = new ExecutionLimits(settings.window(), settings.checkpointInterval());
-        return new BatchExecutor(genesis, check, List.of(counter), rules);
+        return at.customize.apply(new BatchExecutor(genesis, check, List.of(counter), rules.withStoredBytesMax(1 << 30)));
     }
 
     /** A client sends this number of operations to all running replicas, each in its own envelope. */
@@ -240,6 +241,7 @@ final class InMemoryGroup {
         /** Whether an install cuts it off, as a long one does. */
         boolean isCutOffByInstall;
 
+        UnaryOperator<BatchExecutor> customize = UnaryOperator.identity();
         boolean miscounts;
         boolean isDiskHung;
         long syncMicros;

@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.ServiceProto;
+import org.kingcobra.bft.internal.wire.SettingChangeProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
@@ -84,10 +85,7 @@ public final class CoreCommandGenerator {
             case CONFIRM_CONVICTED -> command.setConfirmConvicted(convicted(group));
             case TAKE_OVER ->
                 command.setTakeOver(group.sequence() - (onceIn(2) ? 0 : STANDBY_LAG_BATCHES - random.below(3)));
-            case CHANGE_SETTING ->
-                command.getChangeSettingBuilder()
-                        .setName(onceIn(8) ? "nonsense" : ChangeSetting.STORED_MEBIBYTES_MAX)
-                        .setValue(onceIn(8) ? "much" : String.valueOf(nearStorageLimit(group)));
+            case CHANGE_SETTING -> command.setChangeSetting(settingChange(group));
             case FAULT_RECORD -> command.setFaultRecord(true);
             case EVIDENCE_OF -> command.setEvidenceOf(random.below(4));
             default -> command.clearCommand();
@@ -125,16 +123,25 @@ public final class CoreCommandGenerator {
         return onceIn(4) ? statement.bytes() : sender.sign(statement);
     }
 
+    private SettingChangeProto.Builder settingChange(BatchExecutor group) {
+        SettingChangeProto.Builder change = SettingChangeProto.newBuilder();
+        return onceIn(3)
+                ? change.setName(ChangeSetting.JAVA_RELEASE).setValue(random.pick(List.of("16", "17", "25", "999999")))
+                : change.setName(onceIn(8) ? "nonsense" : ChangeSetting.STORED_MEBIBYTES_MAX)
+                        .setValue(onceIn(8) ? "much" : String.valueOf(nearStorageLimit(group)));
+    }
+
     /** A number of MiB just below, at or above the group's storage limit. */
     private int nearStorageLimit(BatchExecutor group) {
         return (int) Math.min(1 << 20, group.storage().bytesMax() >> 20) + random.below(4) - 1;
     }
 
-    /** Adds what a replica's heap can hold. It is mostly ample, and sometimes unknown or close to the storage limit. */
-    public AnnouncementProto withHeap(AnnouncementProto announcement, BatchExecutor group) {
+    /** Adds a replica's Java release, and what its heap can hold. That is mostly ample, and sometimes unknown or close to the storage limit. */
+    public AnnouncementProto withHost(AnnouncementProto announcement, BatchExecutor group) {
         int mebibytes = onceIn(4) ? nearStorageLimit(group) : -1 - random.below(2);
         return announcement.toBuilder()
                 .setStorableMebibytes(onceIn(8) ? 0 : mebibytes)
+                .setJavaRelease(random.pick(List.of(0, 17, 17, 21, 25, -1)))
                 .build();
     }
 

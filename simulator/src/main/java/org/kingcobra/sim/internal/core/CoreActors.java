@@ -237,7 +237,7 @@ final class CoreActors {
         AnnouncementProto release = generator.announcement(executor, ahead);
         for (Identity member : someMembers(1 + random.below(5))) {
             AnnouncementProto own =
-                    generator.withHeap(onceIn(5) ? generator.announcement(executor, ahead) : release, executor);
+                    generator.withHost(onceIn(5) ? generator.announcement(executor, ahead) : release, executor);
             if (member.id().equals(group.genesis.replicas().get(0)) && onceIn(3)) {
                 sign(
                         member,

@@ -91,7 +91,7 @@ public final class CoreModel {
     private final ModelEvidence evidence;
     private final ModelConvictions convictions;
     private final ModelVersions versions;
-    private final ModelStorageLimit storageLimit;
+    private final ModelSettings settings;
     private final Set<CoreRefusal> fired = EnumSet.noneOf(CoreRefusal.class);
     /** The kinds of commands that each key has had its turn for in this batch. */
     private final Map<ClientId, Set<CoreCommandProto.CommandCase>> turns = new TreeMap<>();
@@ -109,7 +109,7 @@ public final class CoreModel {
         this.evidence = new ModelEvidence(keys, members);
         this.convictions = new ModelConvictions(members);
         this.versions = new ModelVersions(members);
-        this.storageLimit = new ModelStorageLimit(
+        this.settings = new ModelSettings(
                 members,
                 rules,
                 key -> authority.isSuspended(key)
@@ -274,8 +274,9 @@ public final class CoreModel {
                         step.sender(),
                         command.getAnnounce().toBuilder()
                                 .clearStorableMebibytes()
+                                .clearJavaRelease()
                                 .build());
-                storageLimit.announce(step.sender(), command.getAnnounce().getStorableMebibytes());
+                settings.announce(step.sender(), command.getAnnounce());
             }
             case CONFIRM_CONVICTED -> convictions.confirm(step, command.getConfirmConvicted());
             case COMMAND_NOT_SET -> throw new CoreRefusal.BrokenRule(CoreRefusal.NO_CORE_COMMAND);
@@ -301,7 +302,7 @@ public final class CoreModel {
                 yield proposed();
             }
             case CHANGE_SETTING ->
-                storageLimit.vote(step, command.getChangeSetting())
+                settings.vote(step, command.getChangeSetting())
                         ? Prediction.DONE
                         : new Prediction(CoreStatus.APPROVAL_RECORDED, Optional.empty(), Optional.empty());
             case MEMBERSHIP_STATUS -> Prediction.done(Configuration.CODEC.encode(members.at(step.sequence())));
@@ -404,8 +405,8 @@ public final class CoreModel {
             hasChanged = false;
             members.compare(executor, found);
             convictions.compare(executor, found);
-            versions.compare(executor, storageLimit::hasAnnouncedHeap, found);
-            storageLimit.compare(executor, found);
+            versions.compare(executor, settings::hasAnnouncedHeap, found);
+            settings.compare(executor, found);
         }
         return found.first();
     }

@@ -2,32 +2,47 @@ package org.kingcobra.sim.internal.model;
 
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.SettingChangeProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 
-/** The model of the storage limit: what each replica can hold, and the changes that the voters ask for. */
-final class ModelStorageLimit {
+/** The model of the storage limit and the Java release: what each replica has announced, and the changes that the voters ask for. */
+final class ModelSettings {
     private final ModelMembers members;
     private final Predicate<ClientId> isDistrusted;
     private final Map<ClientId, Long> storableMebibytes = new TreeMap<>();
     private final Map<ClientId, SettingChangeProto> votes = new TreeMap<>();
+    private final Map<ClientId, Long> javaReleases = new TreeMap<>();
     private long bytesMax;
+    private long javaRelease;
 
-    ModelStorageLimit(ModelMembers members, ExecutionLimits rules, Predicate<ClientId> isDistrusted) {
+    ModelSettings(ModelMembers members, ExecutionLimits rules, Predicate<ClientId> isDistrusted) {
         this.members = members;
         this.isDistrusted = isDistrusted;
         bytesMax = rules.storedBytesMax();
     }
 
-    void announce(ClientId replica, int mebibytes) {
+    void announce(ClientId replica, AnnouncementProto announcement) {
         storableMebibytes.keySet().removeIf(key -> !members.isMember(key));
-        storableMebibytes.put(replica, Integer.toUnsignedLong(mebibytes));
+        storableMebibytes.put(replica, Integer.toUnsignedLong(announcement.getStorableMebibytes()));
+        javaReleases.keySet().removeIf(key -> !members.isMember(key));
+        javaReleases.put(replica, Integer.toUnsignedLong(announcement.getJavaRelease()));
+        Configuration newest = members.newest();
+        List<Long> ofVoters = javaReleases.entrySet().stream()
+                .filter(each -> newest.votes(newest.replicaIdOf(each.getKey())))
+                .map(Map.Entry::getValue)
+                .sorted()
+                .toList();
+        if (javaRelease == 0 && ofVoters.size() >= newest.size().quorum()) {
+            javaRelease = ofVoters.get(ofVoters.size() / 2);
+        }
     }
 
     boolean hasAnnouncedHeap(ClientId replica) {
@@ -50,9 +65,19 @@ final class ModelStorageLimit {
             votes.put(step.sender(), change);
             return false;
         }
-        require(
-                change.getName().equals("storedMebibytesMax") && bytesMax < Long.MAX_VALUE,
-                CoreRefusal.SETTING_UNKNOWN);
+        require(bytesMax < Long.MAX_VALUE, CoreRefusal.SETTING_UNKNOWN);
+        if (change.getName().equals("javaRelease") && javaRelease != 0) {
+            require(change.getValue().matches("1[7-9]|2[0-5]"), CoreRefusal.JAVA_RELEASE_UNKNOWN);
+            javaRelease = Long.parseLong(change.getValue());
+        } else {
+            raiseStorageLimit(change);
+        }
+        votes.clear();
+        return true;
+    }
+
+    private void raiseStorageLimit(SettingChangeProto change) {
+        require(change.getName().equals("storedMebibytesMax"), CoreRefusal.SETTING_UNKNOWN);
         require(change.getValue().matches("[1-9][0-9]{0,8}"), CoreRefusal.STORAGE_LIMIT_MALFORMED);
         long mebibytes = Long.parseLong(change.getValue());
         require(mebibytes << 20 >= bytesMax, CoreRefusal.STORAGE_LIMIT_LOWERED);
@@ -60,8 +85,6 @@ final class ModelStorageLimit {
             requireHeaps(mebibytes);
         }
         bytesMax = mebibytes << 20;
-        votes.clear();
-        return true;
     }
 
     private void requireHeaps(long mebibytes) {
@@ -80,5 +103,6 @@ final class ModelStorageLimit {
 
     void compare(BatchExecutor executor, FirstDifference found) {
         found.expect("the storage limit", bytesMax, executor.storage().bytesMax());
+        found.expect("the Java release", javaRelease, executor.javaRelease());
     }
 }

@@ -1,0 +1,92 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.AUTHORITY;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.GENESIS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
+
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.governance.JavaRelease;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+class JavaReleaseTest {
+    private final GovernedExecutor group = new GovernedExecutor(
+            GENESIS, new ExecutionLimits(GovernedExecutor.WINDOW, 10).withinHeap(128 << 20, /* isOnDisk= */ true));
+
+    /** The first replicas announce these releases. */
+    private void announce(int... releases) {
+        for (int replica = 0; replica < releases.length; replica++) {
+            ByteString announcement =
+                    group.executor.onJava(releases[replica], Optional.empty()).announcement();
+            group.order(KEYS.get(replica), announcement).orThrow();
+        }
+    }
+
+    private Reply set(Identity sender, String value) {
+        ByteString request = new ChangeSetting("javaRelease", value).requestTo("host");
+        return group.order(group.envelope(sender, NamedRequest.TAG, request));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99, 17, 17", "17, 0, 17", "17, 17, 25"})
+    void aQuorumRecordsItsReleaseAndOneVoterCannotChooseIt(int first, int second, int third) {
+        announce(first, second);
+        assertEquals(0, group.executor.javaRelease());
+        announce(first, second, third);
+        assertEquals(17, group.executor.javaRelease());
+        announce(25, 25, 25, 25);
+        assertEquals(17, group.executor.javaRelease());
+    }
+
+    @Test
+    void onlyTheAuthorityChangesItAndTransferAndRecoveryKeepIt() throws MalformedStateException {
+        announce(17, 17, 17);
+        expect(CoreStatus.NOT_THE_AUTHORITY, set(ServiceHarness.identity("alice"), "25"));
+        set(AUTHORITY, "25").orThrow();
+        group.transferState();
+        GovernedExecutor successor = new GovernedExecutor();
+        successor.recoverFrom(group);
+        assertEquals(25, successor.executor.javaRelease());
+    }
+
+    @Test
+    void aReleaseThatDoesNotExistIsRefused() {
+        announce(17, 17, 17);
+        assertEquals(
+                "the service rejects this value: use a whole number from 17 to 25",
+                set(AUTHORITY, "52").explanation());
+        Instant java29 = Instant.parse("2027-09-14T00:00:00Z");
+        assertEquals(29, JavaRelease.newestAt(ChronoUnit.SECONDS.between(Instant.EPOCH, java29) * 1_000_000));
+    }
+
+    @Test
+    void replicasInOneJvmHaveNoSuchSetting() {
+        announce(0, 0, 0, 0);
+        expect(CoreStatus.MALFORMED_COMMAND, set(AUTHORITY, "25"));
+    }
+
+    @Test
+    void onlyUnportableServicesOnAnotherReleaseAreStopped() {
+        assertEquals(Optional.empty(), group.executor.onJava(25, Optional.empty()).refusalOfJava(17));
+        group.executor.onJava(17, Optional.of("of toLowerCase"));
+        assertEquals(Optional.empty(), group.executor.refusalOfJava(0));
+        assertEquals(Optional.empty(), group.executor.refusalOfJava(17));
+        String message = group.executor.refusalOfJava(25).orElseThrow();
+        assertTrue(message.contains("start it with Java 25") && message.endsWith("of toLowerCase"), message);
+    }
+}
