@@ -82,7 +82,9 @@ public record Drift(long offsetMicros, int rounds, int score) {
         if (count < SENSORS_MIN) {
             return states;
         }
-        long[] now = offsetsMicros(readings);
+        long[] sums = readings.stream().mapToLong(each -> each.lo() + each.hi()).toArray();
+        long medianSum = median(sums.clone());
+        long[] now = offsetsMicros(readings, medianSum);
         long noise = median(IntStream.range(0, count)
                 .mapToLong(i -> Math.abs(now[i] - states.get(i).offsetMicros))
                 .toArray());
@@ -99,11 +101,14 @@ public record Drift(long offsetMicros, int rounds, int score) {
         int quarter = (count + 3) / 4;
         long below = Math.max(least, 3 * (center - ascending[quarter]));
         long above = Math.max(least, 3 * (ascending[count - 1 - quarter] - center));
+        long resolution = Arrays.stream(sums).reduce(0, Drift::gcd);
         List<Drift> next = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             // The present reading must confirm the estimate, which lags behind a repair.
             boolean standsOut = (offsets[i] - center > above && 2 * (now[i] - center) > above)
                     || (center - offsets[i] > below && 2 * (center - now[i]) > below);
+            // Coarse sensors round to neighbouring steps for hours, however close their true values are.
+            standsOut &= Math.abs(sums[i] - medianSum) > resolution;
             Drift before = states.get(i);
             int score = Math.max(0, Math.min(2 * LASTING_ROUNDS, before.score + (standsOut ? 1 : -1)));
             next.add(new Drift(offsets[i], before.roundsAfter(), score));
@@ -124,13 +129,11 @@ public record Drift(long offsetMicros, int rounds, int score) {
      * The distance of each reading from the median one, in its own half-widths or the median half-width, whichever is
      * wider. It uses the sums of the ends, because a rounded middle is biased by up to half a unit.
      */
-    private static long[] offsetsMicros(List<Interval> readings) {
-        long sum = median(
-                readings.stream().mapToLong(each -> each.lo() + each.hi()).toArray());
+    private static long[] offsetsMicros(List<Interval> readings, long medianSum) {
         long width =
                 Math.max(1, median(readings.stream().mapToLong(Interval::width).toArray()));
         return readings.stream()
-                .mapToLong(each -> micros(each.lo() + each.hi() - sum, Math.max(width, each.width())))
+                .mapToLong(each -> micros(each.lo() + each.hi() - medianSum, Math.max(width, each.width())))
                 .toArray();
     }
 
@@ -144,6 +147,10 @@ public record Drift(long offsetMicros, int rounds, int score) {
                 + (divisor <= Long.MAX_VALUE / ONE_MICROS
                         ? rest * ONE_MICROS / divisor
                         : rest / (divisor / ONE_MICROS));
+    }
+
+    private static long gcd(long a, long b) {
+        return b == 0 ? Math.abs(a) : gcd(b, a % b);
     }
 
     /** Sorts the values. Of two in the middle, it returns the greater. */

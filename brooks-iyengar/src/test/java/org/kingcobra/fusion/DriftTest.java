@@ -19,13 +19,16 @@ import org.kingcobra.testing.ShareOfTries;
 class DriftTest {
     private static final int HALF_WIDTH = 1_000;
 
+    /** A prime, so that readings without noise do not look like the steps of a coarse sensor. */
+    private static final int LEVEL = 20_011;
+
     private final Random random = new Random(1);
 
     private static List<Drift> next(List<Drift> states, int round, IntBinaryOperator value) {
         return Drift.next(
                 states,
                 IntStream.range(0, states.size())
-                        .map(sensor -> value.applyAsInt(round, sensor))
+                        .map(sensor -> LEVEL + value.applyAsInt(round, sensor))
                         .mapToObj(middle -> new Interval(middle - HALF_WIDTH, middle + HALF_WIDTH))
                         .toList());
     }
@@ -75,6 +78,13 @@ class DriftTest {
         assertEquals(Set.of(), named(7, 300, (round, sensor) -> sensor == 0 && round % 3 == 0 ? 1_000_000 : 0));
         assertEquals(Set.of(), named(7, 300, (round, sensor) -> sensor == 0 && round < 30 ? -1_000_000 : 0));
         assertEquals(Set.of(), named(7, 300, (round, sensor) -> sensor == 0 ? 30 : 0));
+    }
+
+    @Test
+    void coarseSensorsMustBeMoreThanOneStepOff() {
+        int[] steps = {41, 39, 42, 40, 40, 40, 40, 40, 40, 40, 40, 40};
+        assertEquals(Set.of(2), named(12, 300, (round, sensor) -> 500 * steps[sensor] - LEVEL));
+        assertEquals(Set.of(2), named(12, 300, (round, sensor) -> -500 * steps[sensor] - LEVEL));
     }
 
     @Test

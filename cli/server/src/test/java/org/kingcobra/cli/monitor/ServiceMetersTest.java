@@ -166,7 +166,7 @@ class ServiceMetersTest {
         for (int round = 0; round < Drift.LASTING_ROUNDS; round++) {
             List<SensorValue> values = sensors.stream()
                     .map(Sensor::name)
-                    .map(name -> SensorValue.of(name, name.equals("window") ? BigDecimal.ONE : BigDecimal.ZERO)
+                    .map(name -> SensorValue.of(name, new BigDecimal(name.equals("window") ? "21.1" : "20.1"))
                             .at(now()))
                     .toList();
             bridge.call(new SubmitValues("hall", values));
