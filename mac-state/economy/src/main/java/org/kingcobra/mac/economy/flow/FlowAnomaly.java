@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -15,7 +16,7 @@ import org.kingcobra.mac.economy.flow.RingSearch.Ring;
  * statistical evidence, never proof: an honest bank returns deposits.
  *
  * <p>The score is the modified z-score, 0.6745 x (share - median) / deviation (Iglewicz and Hoaglin, How to Detect and
- * Handle Outliers, 1993). A ring of more than a quarter of the peers can mask itself. All
+ * Handle Outliers, 1993). Rings of more than a quarter of the peers can mask each other. All
  * arithmetic is in integers, so replicas may use the result.
  *
  * @param ring two to {@link #RING_SIZE_MAX} parties, from this one on. Each has paid the next, and the last has paid the first
@@ -68,42 +69,58 @@ public record FlowAnomaly<P>(P party, List<P> ring, long sharePpm, long medianPp
         }
         List<Ring<P>> rings = active.stream().map(new RingSearch<>(graph)::of).toList();
         int[] counts = active.stream().mapToInt(partners).toArray();
+        Baseline all = Baseline.of(rings);
         List<FlowAnomaly<P>> found = new ArrayList<>();
         int end = 0;
         for (int start = 0; start < counts.length; start = end) {
             while (end < counts.length && counts[end] == counts[start]) {
                 end++;
             }
-            long[] near =
-                    rings.subList(Math.max(0, start - NEIGHBOURS), Math.min(counts.length, end + NEIGHBOURS)).stream()
-                            .mapToLong(Ring::sharePpm)
-                            .sorted()
-                            .toArray();
-            long median = near[near.length / 2];
-            long deviation = deviation(near);
-            IntStream.range(start, end)
-                    .mapToObj(i -> new FlowAnomaly<>(
-                            active.get(i),
-                            rings.get(i).members(),
-                            rings.get(i).sharePpm(),
-                            median,
-                            deviation,
-                            near.length))
-                    .filter(anomaly -> anomaly.scoreThousandths() > THRESHOLD_THOUSANDTHS)
-                    .forEach(found::add);
+            Baseline near = Baseline.of(
+                    rings.subList(Math.max(0, start - NEIGHBOURS), Math.min(counts.length, end + NEIGHBOURS)));
+            for (int i = start; i < end; i++) {
+                P party = active.get(i);
+                Ring<P> ring = rings.get(i);
+                near.anomaly(party, ring)
+                        .or(() -> all.anomaly(party, ring).filter(anomaly -> isClosed(graph, ring.members())))
+                        .ifPresent(found::add);
+            }
         }
         found.sort(Comparator.comparingLong(anomaly -> -anomaly.scoreThousandths()));
         return List.copyOf(found);
     }
 
-    /** Often half of all shares are 0, and so is their median absolute deviation. The upper quartile still sees the spread. */
-    private static long deviation(long[] sorted) {
-        int middle = sorted.length / 2;
-        long absolute = Arrays.stream(sorted)
-                .map(share -> Math.abs(share - sorted[middle]))
-                .sorted()
-                .toArray()[middle];
-        int quartile = Math.min(sorted.length * 3 / 4, sorted.length - 3); // A pair must not mask itself.
-        return Math.max(DEVIATION_PPM_MIN, Math.max(absolute, sorted[quartile] - sorted[middle]));
+    /**
+     * Whether the ring carries over half of each member's turnover. Shell accounts have so few partners that they are each other's
+     * nearest peers, so such a ring is also compared with all peers.
+     */
+    private static <P extends Comparable<P>> boolean isClosed(MoneyFlowGraph<P> graph, List<P> ring) {
+        long carried = IntStream.range(0, ring.size())
+                .mapToLong(i -> graph.amount(ring.get(i), ring.get((i + 1) % ring.size())))
+                .min()
+                .orElseThrow();
+        return ring.stream().allMatch(member -> carried > graph.turnover(member) / 4); // It comes in and goes out.
+    }
+
+    /** The typical share of some peers, and its spread. */
+    private record Baseline(long medianPpm, long deviationPpm, int peers) {
+        /** Often half of all shares are 0, and so is their median absolute deviation. The upper quartile still sees the spread. */
+        static Baseline of(List<? extends Ring<?>> rings) {
+            long[] sorted = rings.stream().mapToLong(Ring::sharePpm).sorted().toArray();
+            long median = sorted[sorted.length / 2];
+            long absolute = Arrays.stream(sorted)
+                    .map(share -> Math.abs(share - median))
+                    .sorted()
+                    .toArray()[sorted.length / 2];
+            int quartile = Math.min(sorted.length * 3 / 4, sorted.length - 3); // A pair must not mask itself.
+            return new Baseline(
+                    median, Math.max(DEVIATION_PPM_MIN, Math.max(absolute, sorted[quartile] - median)), sorted.length);
+        }
+
+        <P> Optional<FlowAnomaly<P>> anomaly(P party, Ring<P> ring) {
+            return Optional.of(
+                            new FlowAnomaly<>(party, ring.members(), ring.sharePpm(), medianPpm, deviationPpm, peers))
+                    .filter(anomaly -> anomaly.scoreThousandths() > THRESHOLD_THOUSANDTHS);
+        }
     }
 }

@@ -66,6 +66,23 @@ class FlowAnomalyTest {
         assertEquals(Set.of(2, 3), Set.copyOf(Lists.transform(anomalies(), FlowAnomaly::party)));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 6})
+    void ringsOfShellAccountsDoNotMaskEachOther(int size) {
+        trade(3_000, () -> random.nextInt(300));
+        List<Integer> shells = IntStream.range(300, 336).boxed().toList();
+        Lists.partition(shells, size).forEach(ring -> plant(ring, 100_000));
+        assertEquals(Set.copyOf(shells), Set.copyOf(Lists.transform(anomalies(), FlowAnomaly::party)));
+    }
+
+    @Test
+    void customersWhoGetTheirDepositsBackAreComparedOnlyWithEachOther() {
+        trade(3_000, () -> random.nextInt(300));
+        builder.add(300, 0, 1_000_000);
+        IntStream.range(301, 337).forEach(customer -> plant(List.of(customer, 0), 100));
+        assertEquals(List.of(), anomalies());
+    }
+
     @Test
     void fewerThanFivePeersHaveNoAnomaly() {
         trade(3_000, () -> random.nextInt(300));
