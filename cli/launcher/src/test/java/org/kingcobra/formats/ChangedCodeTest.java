@@ -165,6 +165,8 @@ class ChangedCodeTest {
             fees.csv | FEES | static Object FEES = f("/fees.csv"); static Object f(String name) { return Shop.class.getResourceAsStream(name); }
             fees.csv | List.of("/fees.csv").stream().map(this::f).toList() | @DeterminismExemption("constants") Object f(String name) { return Shop.class.getResource(name); }
             shop/fees.properties | ResourceBundle.getBundle("shop.fees", Locale.ROOT).getString("gold") | ''
+            shop/fees.properties | PropertyResourceBundle.getBundle("shop.fees", Locale.ROOT).getString("gold") | ''
+            fees.csv | List.of("classpath:fees.csv") | ''
             """)
     void anEditOfANamedResourceIsRefused(String resource, String answer, String members) throws Exception {
         Path classes = compileShop(answer, members);

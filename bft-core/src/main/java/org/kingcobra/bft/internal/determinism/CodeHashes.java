@@ -81,13 +81,14 @@ final class CodeHashes {
     }
 
     private Stream<String> resourcesAt(CodeSite site) {
-        if (site.signature().startsWith(Hazard.BUNDLE)) {
+        if (site.calls(Hazard.BUNDLE)) {
             return reached.origins(site, 0).stream()
                     .flatMap(origin -> origin.text().stream())
                     .map(bundle -> bundle.replace('.', '/'))
                     .flatMap(path -> Stream.of(path + ".properties", path + ".class"));
         }
         return site.text().stream()
+                .map(name -> name.replaceFirst("^classpath:/?", "/")) // Spring's spelling
                 .filter(name -> name.matches(".*[^/.]"))
                 .flatMap(name -> name.startsWith("/")
                         ? Stream.of(name.substring(1))

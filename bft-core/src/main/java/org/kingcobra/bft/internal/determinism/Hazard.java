@@ -75,7 +75,7 @@ enum Hazard {
             java/lang/String.(to(Lower|Upper)Case[(][)]|formatted)
             java/(lang/String|io/Print(Stream|Writer)|text/MessageFormat).(format|printf)[(]Ljava/lang/String;
             java/util/Locale.getDefault
-            java/util/(Formatter.<init>|ResourceBundle.getBundle|Currency.get(Symbol|DisplayName))(?!.*/Locale;)
+            java/util/(Formatter.<init>|[A-Za-z]*ResourceBundle.getBundle|Currency.get(Symbol|DisplayName))(?!.*/Locale;)
             java/util/Scanner.(next|hasNext)(Big|Double|Float|Long|Int|Short|Byte)
             kotlin/text/StringsKt.(de)?capitalize(?!.*/Locale;)
             java/text/(?!(Simple)?DateFormat[.])[A-Za-z]+[.]get[A-Za-z]*Instance(?!.*/Locale;)
@@ -150,12 +150,12 @@ enum Hazard {
                     + " give a bundle only Locale.ROOT",
             """
             java/(lang/(Class|ClassLoader|Module)|net/URLClassLoader)[.]((get|getSystem|find)Resource|resources)
-            java/util/ResourceBundle.getBundle
+            java/util/[A-Za-z]*ResourceBundle.getBundle
             com/google/common/io/Resources.getResource
             """);
 
-    static final String BUNDLE = "java/util/ResourceBundle.getBundle(";
     static final Pattern NUMERIC_DATE = Pattern.compile("(?!.*MMM)(?:[uyMdHmsSXx\\W]|'[^']*')*");
+    static final Pattern BUNDLE = Pattern.compile("java/util/[A-Za-z]*ResourceBundle.getBundle[(]");
 
     private static final Pattern PLAIN_FORMAT = Pattern.compile("(?:[^%]++|%[-#0-9$.]*[sbcxo%])*+");
     private static final Pattern FIXED_ZONE = Pattern.compile("(Z|UTC|GMT)?([-+][0-9:]+)?");
@@ -253,7 +253,7 @@ enum Hazard {
 
     /** A bundle for any other locale can fall back to the locale of the host. */
     private static boolean namesOneResource(CodeSite call, ReachedCode reached) {
-        boolean isBundle = call.signature().startsWith(BUNDLE);
+        boolean isBundle = call.calls(BUNDLE);
         return !call.calls(SEVERAL_RESOURCES)
                 && reached.isAlways(
                         call,
