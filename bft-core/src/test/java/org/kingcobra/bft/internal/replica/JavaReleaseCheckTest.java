@@ -40,7 +40,7 @@ class JavaReleaseCheckTest {
         replica.executed.clear();
 
         assertThrows(IncompatibleServicesException.class, () -> start(25, Optional.of("of a call")));
-        assertEquals(List.of(), replica.executed);
+        assertEquals(List.of(1L), replica.executed, "only the batch that has recorded the release");
     }
 
     @Test
