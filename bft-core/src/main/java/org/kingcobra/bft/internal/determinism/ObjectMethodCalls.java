@@ -38,6 +38,13 @@ final class ObjectMethodCalls {
         java/lang/String.format
         """);
 
+    private static final Pattern FORMATTING = MethodCode.anyOf("""
+        java/lang/(String.format|StringBuilder.insert)
+        com/google/common/base/(Joiner.*[.](join|appendTo)|Strings.lenientFormat)
+        """);
+    private static final Pattern HAS_TEXT_OF_RELEASE =
+            Pattern.compile("java/(lang/(Double|Float|Number|Throwable)|.*(Exception|Error))");
+
     /** The result of these calls has the elements of their operands. */
     private static final Pattern CONTAINING = MethodCode.anyOf("""
         (java/util|com/google/common/collect)/\\w+[.](of|copyOf|asList|entry|singleton|unmodifiable|allOf|requireNonNull)
@@ -109,6 +116,15 @@ final class ObjectMethodCalls {
             types.removeAll(Set.of("java/lang/Double", "java/lang/Float")); // The format chooses the digits.
         }
         return first(types.stream().map(type -> hazardOf(type, isHashing ? HASH_CODE : TO_STRING)));
+    }
+
+    /** Whether a call may write a floating-point number or an exception, whose texts differ between Java releases. */
+    boolean writesTextOfRelease(CodeSite site) {
+        Set<String> types = new HashSet<>();
+        if (site.calls(FORMATTING) || (site.calls(PRINTING) && !isInObjectMethod(site))) {
+            addOperands(site, types, new HashSet<>());
+        }
+        return types.stream().anyMatch(HAS_TEXT_OF_RELEASE.asMatchPredicate());
     }
 
     /** Evaluates all elements, so that each method is noted as called. */
@@ -187,6 +203,8 @@ final class ObjectMethodCalls {
             }
         } else if (source instanceof LdcInsnNode constant && constant.cst instanceof Type) {
             types.add("java/lang/Class");
+        } else if (value.code().method().tryCatchBlocks.stream().anyMatch(block -> block.handler.equals(source))) {
+            types.add("java/lang/Throwable"); // The variable of a catch block.
         } else if (value.isAllocation()) {
             addAllocated(value, types, seen);
         } else if (source.getOpcode() == Opcodes.AALOAD) {

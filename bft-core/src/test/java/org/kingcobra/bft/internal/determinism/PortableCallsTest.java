@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.determinism;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -169,7 +170,7 @@ class PortableCallsTest {
                                     Arrays.copyOfRange(values, hasReceiver ? 1 : 0, values.length))
                             : ((Constructor<?>) code).newInstance(values));
         } catch (InvocationTargetException e) {
-            return "throws";
+            return "throws " + requireNonNull(e.getCause()).getClass().getName();
         } catch (ReflectiveOperationException | IllegalArgumentException e) {
             return "cannot be called";
         }
