@@ -18,8 +18,8 @@ import org.kingcobra.bft.state.StateSpace;
  * <p><b>Problem.</b> Some methods of the JDK answer differently in each release, and a replica that answers differently
  * is convicted. So a replica on any other release runs only services that avoid those methods.
  *
- * <p><b>Rule.</b> On the announcements of a quorum of voters, if no release is recorded: record their median. A faulty
- * voter therefore cannot choose it. Afterwards only a change of the group setting replaces it.
+ * <p><b>Rule.</b> On the announcements of a quorum of voters, if no release is recorded: record their median. If the
+ * correct voters share a release, a faulty one cannot choose another. Afterwards only a change of the group setting replaces it.
  */
 public final class JavaRelease {
     /** The names of its collections. */
