@@ -51,7 +51,13 @@ import org.kingcobra.market.ReadAccess;
  */
 final class CaseProcedure {
     /** The parts of the court that a case touches. */
-    record Parts(Members members, Verdicts verdicts, Fees fees, TradeDisputes trades, ServiceDisputes services) {}
+    record Parts(
+            Members members,
+            Verdicts verdicts,
+            Fees fees,
+            TradeDisputes trades,
+            ServiceDisputes services,
+            VoteSamples samples) {}
 
     private final PanelAssumptions assumptions;
     private final Parts court;
@@ -190,6 +196,9 @@ final class CaseProcedure {
 
     private void convene(CourtCase open, int seats, Invocation call) {
         CourtCase withPanel = panels.draw(open, seats, call);
+        if (withPanel.hasSat() && !court.trades.isFreeOrRepeated(open, call)) {
+            court.samples.seated(withPanel, call);
+        }
         cases.begin(withPanel, withPanel.hasSat() ? Phase.SEAL : Phase.WAITING, call);
     }
 
@@ -274,6 +283,7 @@ final class CaseProcedure {
 
     /** There is an appeal only if its panel would be larger. */
     private void decideOrWait(CourtCase counted, Invocation call) {
+        court.samples.votingEnded(counted, call);
         CourtCase open = panels.redraw(counted, call);
         if (open.outcome().isEmpty()) {
             cases.begin(open, Phase.WAITING, call);
@@ -302,6 +312,7 @@ final class CaseProcedure {
     private void close(CourtCase open, Ending ending, Invocation call) {
         Matter matter = open.matter();
         appealsIfAbsent.remove(open.number());
+        court.samples.caseEnded(open, call);
         String owner = cases.remove(open.number(), call).owner();
 
         Verdict.Decision decision = new Verdict.Decision(

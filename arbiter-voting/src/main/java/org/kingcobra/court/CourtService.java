@@ -63,9 +63,9 @@ public final class CourtService implements StandingRegistry, MarketCourt {
         TradeSamples samples = new TradeSamples(service, members);
         DisputeWindows windows = new DisputeWindows(service, availabilities, scores, warranties, samples);
         TradeDisputes trades = new TradeDisputes(service, windows, samples, records, fees);
-        ServiceDisputes disputes = new ServiceDisputes(service, members, records, fees);
-        var unusedProcedure =
-                new CaseProcedure(service, rules, new CaseProcedure.Parts(members, verdicts, fees, trades, disputes));
+        ServiceDisputes disputes = new ServiceDisputes(service, members, fees);
+        var unusedProcedure = new CaseProcedure(
+                service, rules, new CaseProcedure.Parts(members, verdicts, fees, trades, disputes, records.samples()));
         var unusedDeclines = new RepeatedDeclineDetector(service, members, notes);
         var unusedCitations = new Citations(service, members);
         var unusedTree = new ReportingLines(service, members, availabilities);

@@ -103,10 +103,10 @@ public record MemberRecord(
 
     /**
      * A member's past as an arbiter and as a complainant. Free trades do not count, and equal orders count once for an arbiter.
-     * An arbiter's record also skips cases within one account, all but a few cases of each account a day, and repeated
-     * dissents from the same few arbiters.
+     * An arbiter's record also skips cases within one account, and all but a few claims of each account a day.
      *
-     * @param votesWith its votes that agreed with the final verdict
+     * @param votesWith its votes that no majority of their panel opposed, and its repeated dissents from the same
+     *     few arbiters
      * @param seatsIdle the cases in which it was absent, or abstained although a majority could judge
      * @param namedFor those of {@link Verdict#WRONG_VOTES}, {@link Verdict#IDLE_SEATS} and {@link Verdict#FALSE_CLAIMS} whose score has
      *     raised an alarm, and has not returned to 0. Also {@link Matter#POOR_GOODS} and {@link Matter#DENIAL}, for 30 days

@@ -25,7 +25,6 @@ final class ServiceDisputes {
 
     private final Definition service;
     private final Members members;
-    private final TrackRecords records;
     private final Fees fees;
 
     /** Counts each dispute until its verdict is delivered. */
@@ -34,10 +33,9 @@ final class ServiceDisputes {
     private final ServiceMap<ClientId, Integer> openCounts;
     private final ServiceMap<Long, Verdict> undelivered;
 
-    ServiceDisputes(Definition service, Members members, TrackRecords records, Fees fees) {
+    ServiceDisputes(Definition service, Members members, Fees fees) {
         this.service = service;
         this.members = members;
-        this.records = records;
         this.fees = fees;
         quota = new EvidenceQuota(service, "open-evidence", members.storage());
         openCounts = service.map("open-disputes", ClientId.class, Integer.class);
@@ -86,7 +84,6 @@ final class ServiceDisputes {
 
     void settle(CourtCase open, Verdict verdict, Verdict.Outcome countsAs, String owner, Invocation call) {
         fees.settle(open, countsAs, /* warranty= */ 0, call);
-        records.panelsEnded(open, countsAs, call);
         undelivered.put(open.number(), verdict);
         asClaimant(open, call).inQueueOf(owner).after(Duration.ZERO, new Delivery(open.number(), owner));
     }

@@ -39,14 +39,20 @@ final class TradeDisputes {
                 /* allowsSplit= */ window.matter().reply().isPresent());
     }
 
+    /** Notes the order of a case that gets its first panel. Returns whether that is no evidence about the arbiters. */
+    boolean isFreeOrRepeated(CourtCase open, Invocation call) {
+        return open.panels().isEmpty()
+                && trades.get(open.number())
+                        .filter(trade -> !samples.addCase(open.matter(), trade.price(), /* isLost= */ false, call))
+                        .isPresent();
+    }
+
     void settle(CourtCase open, Ending ending, Invocation call) {
         Outcome outcome = ending.countsAs();
         Matter matter = open.matter();
         Trade trade = trades.remove(open.number()).orElseThrow();
         fees.settle(open, outcome, windows.settle(trade, matter, Optional.of(ending), call), call);
-        if (samples.addCase(matter, trade.price(), outcome.isForClaimant(), call)) {
-            records.panelsEnded(open, outcome, call);
-        }
+        samples.addCase(matter, trade.price(), outcome.isForClaimant(), call);
         if (trade.price() > 0) {
             records.claimEnded(matter.claimant(), outcome, call);
         }

@@ -68,7 +68,7 @@ final class TradeSamples {
         return price > 0 && !disputedOrders.getOrDefault(order(matter, price), false);
     }
 
-    /** Notes the end of a case. Returns whether the trade has a price, and no equal order had a case. */
+    /** Notes a case, or its end. Returns whether the trade has a price, and no equal order had a case. */
     boolean addCase(Matter matter, long price, boolean isLost, Invocation call) {
         Digest order = order(matter, price);
         boolean isNew = price > 0 && !disputedOrders.contains(order);

@@ -43,7 +43,7 @@ public record Verdict(
     /** A sensor keeps missing the agreed region in a channel of the authority. */
     public static final String FALSE_READINGS = "false readings";
 
-    /** An arbiter keeps voting against the verdicts, or agrees with them no more than a guess would. */
+    /** An arbiter keeps voting against its panels, or agrees with them no more than a guess would. */
     public static final String WRONG_VOTES = "wrong votes";
 
     /** An arbiter keeps abstaining or being absent. */

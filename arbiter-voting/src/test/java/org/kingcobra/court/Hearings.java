@@ -40,6 +40,7 @@ final class Hearings {
     private final List<String> arbiters;
     private final List<ClientId> roll;
     private final Function<String, Client> clients;
+    private final Map<Long, String> claimants = new TreeMap<>();
     private final List<Verdict> alarms = new ArrayList<>();
 
     Hearings(ServiceHarness harness, List<String> arbiters, Function<String, Client> clients) {
@@ -80,15 +81,22 @@ final class Hearings {
 
     /** Hears a case before the whole roll. */
     void hear(String claimant, String accused, IntFunction<Vote> votes) {
-        long number = clients.apply(claimant).call(new Accuse(key(accused), ""));
+        long number = accuse(claimant, accused);
         clients.apply(accused).call(new Contest(number));
-        sit(clients.apply(claimant).call(new LookUpCase(number)), votes);
+        sit(number, votes);
     }
 
     /** Both sides try nonces until the lot gives a panel that they want. The loser does not appeal. */
     void hearByLot(String claimant, String accused, Predicate<List<Integer>> isWanted, IntFunction<Vote> votes) {
+        long number = seat(claimant, accused, isWanted);
+        sit(number, votes);
+        concede(number, claimant, accused);
+    }
+
+    /** Opens a case, and returns its number once a wanted panel sits. */
+    long seat(String claimant, String accused, Predicate<List<Integer>> isWanted) {
         Client client = clients.apply(claimant);
-        long number = client.call(new Accuse(key(accused), ""));
+        long number = accuse(claimant, accused);
         clients.apply(accused)
                 .call(new Contest(number, Optional.of(CourtCase.commitment(SECRET)), /* appealIfAbsent= */ false));
         CourtCase open = client.call(new LookUpCase(number));
@@ -99,10 +107,15 @@ final class Hearings {
                 .orElseThrow();
         client.call(new RevealNonce(number, chosen));
         clients.apply(accused).call(new RevealNonce(number, SECRET));
-        sit(client.call(new LookUpCase(number)), votes);
-        Answer<CourtCase> appealable = client.submit(new LookUpCase(number)).join();
+        return number;
+    }
+
+    /** The loser gives up its appeal, if it has one. */
+    private void concede(long number, String claimant, String accused) {
+        Answer<CourtCase> appealable =
+                clients.apply(claimant).submit(new LookUpCase(number)).join();
         if (appealable.isDone()) {
-            clients.apply(appealable.orThrow().awaited().contains(key(claimant)) ? claimant : accused)
+            client(appealable.orThrow().awaited().contains(key(claimant)) ? claimant : accused)
                     .call(new Concede(number));
         }
         harness.advance(Duration.ofMillis(1));
@@ -114,13 +127,34 @@ final class Hearings {
                 .toList();
     }
 
-    private void sit(CourtCase open, IntFunction<Vote> votes) {
+    /** The last panel of a case seals and reveals its votes. */
+    void sit(long number, IntFunction<Vote> votes) {
+        seal(number, votes).forEach((i, vote) -> reveal(number, i, vote));
+        harness.advance(Duration.ofMillis(1));
+    }
+
+    /** Returns the sealed vote of each arbiter. */
+    Map<Integer, Vote> seal(long number, IntFunction<Vote> votes) {
+        CourtCase open = client(claimants.get(number)).call(new LookUpCase(number));
+        int round = open.panels().size() - 1;
         Map<Integer, Vote> cast = new TreeMap<>();
         open.awaited().forEach(key -> cast.put(roll.indexOf(key), votes.apply(roll.indexOf(key))));
-        cast.forEach((i, vote) ->
-                arbiter(i).call(new SealVote(open.number(), 0, Panel.seal(roll.get(i), vote, SECRET))));
-        cast.forEach((i, vote) -> arbiter(i).call(new RevealVote(open.number(), vote, SECRET)));
-        harness.advance(Duration.ofMillis(1));
+        cast.forEach((i, vote) -> arbiter(i).call(new SealVote(number, round, Panel.seal(roll.get(i), vote, SECRET))));
+        return cast;
+    }
+
+    void reveal(long number, int arbiter, Vote vote) {
+        arbiter(arbiter).call(new RevealVote(number, vote, SECRET));
+    }
+
+    private long accuse(String claimant, String accused) {
+        long number = client(claimant).call(new Accuse(key(accused), ""));
+        claimants.put(number, claimant);
+        return number;
+    }
+
+    Client client(String name) {
+        return clients.apply(name);
     }
 
     private Client arbiter(int number) {

@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,8 +38,6 @@ import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.MemberRecord.TrackRecord;
-import org.kingcobra.court.TrackRecords.Tally;
-import org.kingcobra.court.TrackRecords.Unpaired;
 import org.kingcobra.market.RequestId;
 
 /** The records of arbiters and complainants. */
@@ -58,10 +55,11 @@ class TrackRecordTest {
     void idleAndWrongArbitersEarnNothingAndAreNamedOnceLikeAFalseComplainant() {
         for (int trade = 0; trade < 26; trade++) {
             assertEquals(
-                    trade < 12 ? 0 : trade < 25 ? 1 : 3, court.convictions().size());
+                    trade < 12 ? 0 : trade < 16 ? 1 : trade < 25 ? 2 : 3,
+                    court.convictions().size());
             rival.dispute(rival.buy(seller, GOOD));
             court.run();
-            court.pass(Duration.ofHours(4)); // Only eight cases a day count for the arbiters.
+            court.pass(Duration.ofHours(4)); // Only 24 cases a day count for the arbiters.
         }
         assertEquals(new TrackRecord(0, 0, 26, 0, 0, List.of(Verdict.IDLE_SEATS)), track("arbiter 0"));
         assertEquals(new TrackRecord(0, 26, 0, 0, 0, List.of(Verdict.WRONG_VOTES)), track("arbiter 1"));
@@ -94,37 +92,39 @@ class TrackRecordTest {
         return hearings;
     }
 
-    /** Every second claim is just, and each careful arbiter errs in one case of eleven. */
-    @Test
+    /** One claim in four deserves the other side, and each careful arbiter errs in one case of eleven. */
+    @ParameterizedTest
+    @CsvSource({"false, rejected a claim that the panel upheld", "true, upheld a claim that the panel rejected"})
     @Tag("full")
-    void arbitersThatAlwaysVoteForOneSideAreNamed() {
-        Hearings hearings = heard(IntStream.range(0, 52)
-                .mapToObj(job -> IntStream.range(0, 7)
-                        .mapToObj(i -> i < 2 ? i == 0 : (job % 2 == 0) != (job % 11 == i))
+    void arbiterThatAlwaysVotesForTheUsualWinnerIsNamed(boolean upholds, String observed) {
+        Hearings hearings = heard(IntStream.range(0, 200)
+                .mapToObj(job -> IntStream.range(0, 5)
+                        .mapToObj(i -> upholds == (i == 0 || (job % 4 > 0) != (job % 11 == i)))
                         .toList())
                 .toList());
 
-        assertEquals(List.of(1, 0), hearings.named());
+        assertEquals(List.of(0), hearings.named());
         String explanation = hearings.alarms().get(0).explanation();
+        assertTrue(explanation.contains("45 of its 177 votes " + observed), explanation);
         assertTrue(
-                explanation.startsWith(
-                        "Statistical alarm for wrong votes: it voted to reject 25 of 25 claims that were upheld."),
+                explanation.contains("errs on at most 45 % of each kind of claim, and a wrong majority outvotes it with"
+                        + " a probability of at most 9.8 %"),
                 explanation);
     }
 
     @Test
-    void alarmAboutPairedVotesStatesItsPremise() {
+    void alarmAboutDissentsStatesItsPremise() {
         Hearings hearings = heard(IntStream.range(0, 16)
                 .mapToObj(job -> List.of(job < 8, job >= 8, job >= 8))
                 .toList());
 
         assertEquals(List.of(0), hearings.named());
         assertEquals(
-                "Statistical alarm for wrong votes: 16 of 16 votes, half on upheld and half on rejected claims, were"
-                        + " against the verdict. An honest key raises such an alarm at most once in 2^20 observations."
-                        + " The premise is that in the counted cases, of which one account can stage 24 a day, and 8"
-                        + " with one opponent, an honest arbiter votes against the verdict, averaged over both kinds,"
-                        + " with a probability of at most 20 %, given any history.",
+                "Statistical alarm for wrong votes: 16 of its 16 votes were against the majority of the panel. An"
+                        + " honest key raises such an alarm at most once in 2^20 observations. The premise is that in"
+                        + " the counted cases, of which each account can stage 24 a day with chosen panels and"
+                        + " evidence, an honest arbiter votes against the majority with a probability of at most"
+                        + " 20 %, given any history.",
                 hearings.alarms().get(0).explanation());
     }
 
@@ -142,21 +142,7 @@ class TrackRecordTest {
         assertEquals(List.of(4), hearings.named());
     }
 
-    @Test
-    void oldestVotesArePairedFirstAndAFullQueueDropsNewOnes() {
-        Unpaired waiting = Unpaired.NONE;
-        for (int i = 0; i < 40; i++) {
-            assertEquals(List.of(), waiting.pairWith(true, false));
-            waiting = waiting.after(true, i % 3 == 0);
-        }
-        for (int i = 0; i < 32; i++) {
-            assertEquals(List.of(i % 3 == 0, false), waiting.pairWith(false, false));
-            waiting = waiting.after(false, false);
-        }
-        assertEquals(List.of(), waiting.pairWith(false, false));
-    }
-
-    /** The last vote of the second case completes a pair for every arbiter, and must fit the work limit. */
+    /** The last vote of a case updates the scores of every arbiter, and must fit the work limit. */
     @Test
     @Tag("full")
     void largestRollIsObservedInOneCommand() {
@@ -170,63 +156,48 @@ class TrackRecordTest {
     void falseAlarmsAtEachPremiseStayWithinTheStatedBound() throws IOException {
         assertDocumented(String.join(
                 "\n",
-                falseAlarms("votes on one kind of claim, or seats", TrackRecords.SEAT_TEST, 51, 0.51),
-                falseAlarms("claims", TrackRecords.CLAIM_TEST, 25, 0.25),
-                falseAlarms("paired votes", TrackRecords.PAIR_TEST, 20, 0.2, 0.2),
-                falseAlarms("paired votes", TrackRecords.PAIR_TEST, 20, 0.4, 0)));
+                falseAlarms("dissents", TrackRecords.DISSENT_TEST, "20", 0.2, 0),
+                falseAlarms("dissents from one side", TrackRecords.SIDE_TEST, "9.8", 0.098, 0),
+                falseAlarms("dissents from one side", TrackRecords.SIDE_TEST, "9.8", 0.45, 0.55),
+                falseAlarms("idle seats", TrackRecords.SEAT_TEST, "51", 0.51, 0),
+                falseAlarms("lost claims", TrackRecords.CLAIM_TEST, "25", 0.25, 0)));
     }
 
     /** Checks the rate of false alarms at the edge of a premise, and returns its row of the documented table. */
-    private static String falseAlarms(String score, Cusum test, int statedPercent, double... rates) {
+    private static String falseAlarms(String score, Cusum test, String statedPercent, double bad, double forSide) {
         String premise = Statuses.render(Verdict.Alarm.of(test, "", "").premise());
         assertTrue(premise.contains("at most " + statedPercent + " %"), premise);
-        double measured = alarmProbability(test, 10_000, rates);
+        double measured = alarmProbability(test, 10_000, bad, forSide);
         assertTrue(measured > 0 && measured <= test.falseAlarmBound(10_000), score + ": " + measured);
-        String ratesText = Arrays.stream(rates)
-                .mapToObj(rate -> Math.round(100 * rate) + " %")
-                .collect(Collectors.joining(" and "));
-        return String.format(Locale.ROOT, "| %s | %s | %.3f %% |", score, ratesText, 100 * measured);
+        return String.format(Locale.ROOT, "| %s | %.1f %% | %.3f %% |", score, 100 * bad, 100 * measured);
     }
 
     @Test
-    void pairedVotesSeparateGuessesFromMistakes() throws IOException {
+    void dissentsSeparateGuessesFromMistakes() throws IOException {
         List<String> rows = new ArrayList<>();
         for (int percent : new int[] {10, 25, 35, 50}) {
             double rate = percent / 100.0;
             rows.add(IntStream.of(100, 200, 1_000)
-                    .mapToObj(votes -> 100 * alarmProbability(TrackRecords.PAIR_TEST, votes, rate, rate))
+                    .mapToObj(votes -> 100 * alarmProbability(TrackRecords.DISSENT_TEST, votes, rate, 0))
                     .map(named -> String.format(Locale.ROOT, "%.1f %%", named))
                     .collect(Collectors.joining(" | ", "| " + percent + " % | ", " |")));
         }
         assertDocumented(String.join("\n", rows));
     }
 
-    /** The exact probability of an alarm, as a Markov chain. Each step takes one observation for each rate of bad ones. */
-    private static double alarmProbability(Cusum test, int observations, double... rates) {
+    /** The exact probability of an alarm, as a Markov chain. A vote for a score's side takes the large step down. */
+    private static double alarmProbability(Cusum test, int observations, double bad, double forSide) {
         int alarm = test.alarmScore();
-        double[] chances = new double[1 << rates.length];
-        int[][] next = new int[chances.length][alarm + 1];
-        for (int outcome = 0; outcome < chances.length; outcome++) {
-            List<Boolean> areBad = new ArrayList<>();
-            chances[outcome] = 1;
-            for (int i = 0; i < rates.length; i++) {
-                areBad.add(((outcome >> i) & 1) == 1);
-                chances[outcome] *= areBad.get(i) ? rates[i] : 1 - rates[i];
-            }
-            for (int score = 0; score <= alarm; score++) {
-                Tally tally = new Tally(0, 0, score, /* isNamed= */ false).after(test, areBad);
-                next[outcome][score] = score == alarm || tally.isNamed() ? alarm : tally.points();
-            }
-        }
         double[] byScore = new double[alarm + 1];
         byScore[0] = 1;
-        for (int step = 0; step < observations / rates.length; step++) {
+        for (int step = 0; step < observations; step++) {
             double[] before = byScore;
             byScore = new double[alarm + 1];
-            for (int outcome = 0; outcome < chances.length; outcome++) {
-                for (int score = 0; score <= alarm; score++) {
-                    byScore[next[outcome][score]] += before[score] * chances[outcome];
-                }
+            byScore[alarm] = before[alarm];
+            for (int score = 0; score < alarm; score++) {
+                byScore[Math.min(alarm, test.next(score, true))] += before[score] * bad;
+                byScore[test.next(score, false)] += before[score] * (1 - bad - forSide);
+                byScore[TrackRecords.SEAT_TEST.next(score, false)] += before[score] * forSide;
             }
         }
         return byScore[alarm];

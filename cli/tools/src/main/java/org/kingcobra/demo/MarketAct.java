@@ -235,7 +235,7 @@ final class MarketAct {
                     .client(name)
                     .call(new LookUpMember(participants.id(name)))
                     .track();
-            int testsOfAVote = population.conduct(name) == MemberBehavior.HONEST ? 3 : 1;
+            int testsOfAVote = population.conduct(name) == MemberBehavior.HONEST ? 4 : 1;
             ofRecords +=
                     testsOfAVote * (track.votesWith() + track.votesAgainst()) + track.claimsWon() + track.claimsLost();
         }
