@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: ab7840691d330c0e1471edf7dc0bd78c116dc57c159e92549d52413afa153af0
+group: c0d2eda5683e4eff30bbf4884b781154892ad460c672838b683c10f1a73d2975
 replicas:
-  0: localhost:26501
+  0: localhost:16501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 679aa9dcc86c5b867b286225899131827a43aae3ce2306d36880d104de203e9d
-  authority: cdf715b1860a2f3107d9e82c3bcf34b4aa033f9de669758a8f1570e3ce2d196d
+  nonce: 0108c2c41b584d89b011fa1db103c6277a43aae3ce2306d36880d104de203e9d
+  authority: 6598556e7d99d346e24a9fd601177480d7fe3996f50d3598564030a4e52b0bae
   keys:
-    0: 7823d120ebe70a4ad972c40f93fb05149439fec7846c6030f09f545f4e78e045
+    0: cc6e11040cc2fb6237b05f04b239992ccb570313c5af168b7c6539c94b03e641
   parties: acme
   operators: acme
 rules:

@@ -159,7 +159,8 @@ class JavaUpgradeIT {
         call("carrier", example, "PickUp", id);
         for (int probe = 1; probe <= probes.size(); probe++) {
             SensorValue value = SensorValue.of("sensor-" + probe, new BigDecimal("4.25"));
-            client("p" + probe).call(new SubmitValues(FusionService.fullName("cold-chain", id.toString()), List.of(value)));
+            client("p" + probe)
+                    .call(new SubmitValues(FusionService.fullName("cold-chain", id.toString()), List.of(value)));
         }
         call("carrier", example, "Deliver", id);
         call("shipper", example, "Confirm", id);
@@ -212,7 +213,8 @@ class JavaUpgradeIT {
     }
 
     private String run(String command, String... words) {
-        return CommandRun.succeed(Lists.asList(command, "--config=" + groupFile, words).toArray(String[]::new));
+        return CommandRun.succeed(
+                Lists.asList(command, "--config=" + groupFile, words).toArray(String[]::new));
     }
 
     private ClientId id(String name) {

@@ -87,7 +87,8 @@ final class ReplicaProcess {
 
     boolean isReady() {
         if (hasEnded()) {
-            throw new AssertionError("replica " + id + " has ended: " + log().substring(Math.max(0, log().length() - 2_000)));
+            throw new AssertionError(
+                    "replica " + id + " has ended: " + log().substring(Math.max(0, log().length() - 2_000)));
         }
         return health().equals("ready");
     }

@@ -33,8 +33,9 @@ public final class DeterminismCheck {
 
     private static final String SINCE = "org/kingcobra/bft/service/Definition.since(";
 
-    private static final String TEXT_OF_RELEASE = "may write a floating-point number or an exception, whose text depends"
-            + " on the Java release: use a long, new BigDecimal(x), or a refusal reason of your own";
+    private static final String TEXT_OF_RELEASE =
+            "may write a floating-point number or an exception, whose text depends"
+                    + " on the Java release: use a long, new BigDecimal(x), or a refusal reason of your own";
 
     private static final Pattern HOST_FAILURE =
             Pattern.compile("java/lang/(Throwable|(|Linkage|NoClassDefFound|VirtualMachine|OutOfMemory)Error)");
@@ -252,7 +253,8 @@ public final class DeterminismCheck {
                 .map(Hazard::advice)
                 .or(() -> PortableCalls.adviceFor(signature, site, reached)
                         .map(advice -> "is not known to agree: " + advice))
-                .or(() -> Optional.of(TEXT_OF_RELEASE).filter(any -> isOwn(site) && objectMethods.writesTextOfRelease(site)))
+                .or(() -> Optional.of(TEXT_OF_RELEASE)
+                        .filter(any -> isOwn(site) && objectMethods.writesTextOfRelease(site)))
                 .filter(advice -> !site.flow().isLogging(site.instruction())
                         && !site.flow().isOnlyLogged(site.instruction()))
                 .ifPresent(advice -> report.addUnportable(site, shortName(signature) + " " + advice));

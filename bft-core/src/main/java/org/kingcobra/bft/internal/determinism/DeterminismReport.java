@@ -30,7 +30,10 @@ final class DeterminismReport {
 
     /** Adds a call that ties the service to one Java release. A line may have several. */
     void addUnportable(CodeSite site, String problem) {
-        attribute(unportableByProblem.computeIfAbsent(isOwn(site) ? problem : "", any -> new LinkedHashMap<>()), site, problem);
+        attribute(
+                unportableByProblem.computeIfAbsent(isOwn(site) ? problem : "", any -> new LinkedHashMap<>()),
+                site,
+                problem);
     }
 
     List<String> unportable() {

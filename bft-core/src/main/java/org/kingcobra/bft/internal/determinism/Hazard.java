@@ -71,7 +71,9 @@ enum Hazard {
             kotlin/text/StringsKt.appendln
             org/kingcobra/bft/logging/HandlerLogs.isRepeat
             """),
-    LOCALE("uses the locale of the host: use Guava's Ascii to change case, or pass Locale.ROOT, as in String.format(Locale.ROOT, ...)", """
+    LOCALE(
+            "uses the locale of the host: use Guava's Ascii to change case, or pass Locale.ROOT, as in String.format(Locale.ROOT, ...)",
+            """
             java/lang/String.(to(Lower|Upper)Case[(][)]|formatted)
             java/(lang/String|io/Print(Stream|Writer)|text/MessageFormat).(format|printf)[(]Ljava/lang/String;
             java/util/Locale.getDefault

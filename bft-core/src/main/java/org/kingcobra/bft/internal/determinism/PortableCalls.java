@@ -58,12 +58,13 @@ final class PortableCalls {
             java/(lang/String.<init>[(].B(II)?|io/ByteArrayOutputStream.toString[(])Ljava/lang/String;
             """);
 
-    private static final Pattern TAKES_REGEX =
-            Pattern.compile("java/(lang/String.(matches|split|replace(All|First))|util/regex/Pattern.(compile[(][^;]*;[)]|matches))");
+    private static final Pattern TAKES_REGEX = Pattern.compile(
+            "java/(lang/String.(matches|split|replace(All|First))|util/regex/Pattern.(compile[(][^;]*;[)]|matches))");
     private static final Pattern TAKES_UNIT = Pattern.compile("java/time/.*[.](until[(].*Unit;|between[(])");
 
     /** Properties, word boundaries, graphemes, names of characters, and the flags for Unicode all use its tables. */
-    private static final Pattern ASCII_REGEX = Pattern.compile("(?s)(?:\\\\[^pPbBXN]|(?![(][?][a-zA-Z-]*[uUc])[^\\\\])*+");
+    private static final Pattern ASCII_REGEX =
+            Pattern.compile("(?s)(?:\\\\[^pPbBXN]|(?![(][?][a-zA-Z-]*[uUc])[^\\\\])*+");
 
     /** Releases differ in the digits of a floating-point number, and in upper case. */
     private static final Pattern WHOLE_NUMBER_FORMAT = Pattern.compile("(?:[^%]++|%[-#+ ,0-9$.]*[sbcdxo%])*+");
@@ -113,8 +114,10 @@ final class PortableCalls {
         } else if (TAKES_TEXT.matcher(signature).lookingAt()) {
             return !call.isLambda()
                     && IntStream.range(0, call.operands())
-                            .filter(position -> call.operandType(position).getClassName().equals("java.lang.String"))
-                            .allMatch(position -> reached.isAlways(call, position, value -> value.text().isPresent()));
+                            .filter(position ->
+                                    call.operandType(position).getClassName().equals("java.lang.String"))
+                            .allMatch(position -> reached.isAlways(
+                                    call, position, value -> value.text().isPresent()));
         } else if (signature.startsWith("java/lang/String.format")) {
             return isConstant(call, signature.contains("/Locale;") ? 1 : 0, WHOLE_NUMBER_FORMAT, reached);
         } else if (signature.startsWith("java/time/format/DateTimeFormatter.ofPattern")) {

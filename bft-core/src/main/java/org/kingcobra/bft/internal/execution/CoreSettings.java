@@ -159,7 +159,9 @@ final class CoreSettings implements RequestTarget {
 
     private long numberOf(ChangeSetting change) {
         return change.name().equals(JAVA_RELEASE)
-                ? ChangeSetting.wholeNumber(JavaRelease.OLDEST, JavaRelease.newestAt(state.time.get().nowMicros()))
+                ? ChangeSetting.wholeNumber(
+                                JavaRelease.OLDEST,
+                                JavaRelease.newestAt(state.time.get().nowMicros()))
                         .apply(change.value())
                 : ChangeSetting.wholeNumber(1, Integer.MAX_VALUE).apply(change.value());
     }

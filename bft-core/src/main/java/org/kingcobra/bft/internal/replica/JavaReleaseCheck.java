@@ -64,7 +64,9 @@ final class JavaReleaseCheck {
             submitMicros = Long.MAX_VALUE;
         } else if (submitMicros == Long.MAX_VALUE || nowMicros >= submitMicros) {
             submitMicros = nowMicros + SUBMIT_MICROS;
-            io.rejoin(CoreCommands.REQUEST_CHECKPOINT, executor.firstFreeOperation(config.replica().identity().id()));
+            io.rejoin(
+                    CoreCommands.REQUEST_CHECKPOINT,
+                    executor.firstFreeOperation(config.replica().identity().id()));
         }
     }
 

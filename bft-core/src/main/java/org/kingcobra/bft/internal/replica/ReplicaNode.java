@@ -722,7 +722,10 @@ public final class ReplicaNode {
     }
 
     private void executeDeferred() {
-        while (!deferred.isEmpty() && transfer.hasAllPages() && hasSpaceForPages() && javaRelease.allowsNextBatch(executor)) {
+        while (!deferred.isEmpty()
+                && transfer.hasAllPages()
+                && hasSpaceForPages()
+                && javaRelease.allowsNextBatch(executor)) {
             execute(deferred.remove());
         }
     }

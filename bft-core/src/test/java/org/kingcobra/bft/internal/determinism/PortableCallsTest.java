@@ -93,7 +93,8 @@ class PortableCallsTest {
         Map<String, String> own = results(ChildJvm.quick());
 
         assertTrue(own.size() > 2_000, own.size() + " methods");
-        assertEquals(KNOWN_TO_DIFFER, Maps.difference(own, other).entriesDiffering().keySet());
+        assertEquals(
+                KNOWN_TO_DIFFER, Maps.difference(own, other).entriesDiffering().keySet());
     }
 
     private static Map<String, String> results(ChildJvm jvm) throws IOException {
@@ -106,7 +107,9 @@ class PortableCallsTest {
     /** Prints the signature of each method, and a hash of its results. */
     public static void main(String[] arguments) {
         List<Supplier<Object>> samples = samples();
-        Stream.concat(UTILITIES.stream(), samples.stream().map(sample -> sample.get().getClass()))
+        Stream.concat(
+                        UTILITIES.stream(),
+                        samples.stream().map(sample -> sample.get().getClass()))
                 .filter(type -> Modifier.isPublic(type.getModifiers()))
                 .distinct()
                 .forEach(type -> Stream.<Executable[]>of(type.getMethods(), type.getConstructors())
@@ -120,7 +123,8 @@ class PortableCallsTest {
                 + (code instanceof Method method
                         ? method.getName() + Type.getMethodDescriptor(method)
                         : "<init>" + Type.getConstructorDescriptor((Constructor<?>) code));
-        if (!(PortableCalls.isListed(signature) && Hazard.of(signature).isEmpty()) && !KNOWN_TO_DIFFER.contains(signature)) {
+        if (!(PortableCalls.isListed(signature) && Hazard.of(signature).isEmpty())
+                && !KNOWN_TO_DIFFER.contains(signature)) {
             return;
         }
         List<Class<?>> operands = new ArrayList<>(List.of(code.getParameterTypes()));
@@ -142,7 +146,8 @@ class PortableCallsTest {
         if (owner == Character.class && !operands.isEmpty() && operands.stream().allMatch(Class::isPrimitive)) {
             boolean isChar = operands.get(0) == char.class;
             return Stream.iterate(0, point -> point < (isChar ? 1 << 16 : 1 << 17), point -> point + 1)
-                    .map(point -> List.<Supplier<Object>>of(() -> isChar ? (Object) (char) (int) point : point, () -> 36))
+                    .map(point ->
+                            List.<Supplier<Object>>of(() -> isChar ? (Object) (char) (int) point : point, () -> 36))
                     .map(pair -> pair.subList(0, Math.min(2, operands.size())))
                     .toList();
         }
@@ -150,7 +155,8 @@ class PortableCallsTest {
                 .limit(5)
                 .map(type -> samples.stream()
                         .filter(sample -> Primitives.wrap(type).isInstance(sample.get()))
-                        .filter(sample -> (type != Object.class && type != Comparable.class) || sample.get() instanceof String)
+                        .filter(sample ->
+                                (type != Object.class && type != Comparable.class) || sample.get() instanceof String)
                         .toList())
                 .toList());
         return all.size() <= CALLS_PER_METHOD
@@ -183,7 +189,8 @@ class PortableCallsTest {
         } else if (value instanceof Object[] array) {
             return Arrays.stream(array).map(PortableCallsTest::text).toList().toString();
         } else if (value instanceof BaseStream<?, ?> stream) {
-            return text(Lists.newArrayList(Iterators.limit(stream.iterator(), 10)).toArray());
+            return text(
+                    Lists.newArrayList(Iterators.limit(stream.iterator(), 10)).toArray());
         }
         String text = Arrays.deepToString(new Object[] {value});
         return value instanceof Collection<?> || !text.contains("@") ? text : "an object";
@@ -194,18 +201,97 @@ class PortableCallsTest {
         OffsetDateTime offset = instant.atOffset(ZoneOffset.ofHoursMinutes(-3, -30));
         List<String> words = List.of("b", "a", "\u2c2f", "a");
         Stream<Object> immutable = Stream.of(
-                        List.of("", " a\u2003", "-12", "+1f", "1.9e22", "\u2c2f\u0130\u00df", "\u2c5f", "\u0661\u0662", "\ud800"),
-                        List.of("2030-02-28", "10:00", "PT-0.5S", "P1M", "+01", instant.toString(), offset.toString(), "a\nb"),
-                        List.of(-1, 0, 1, 2, 7, 16, 31, 2030, -1L, 0L, 3L, 86_399L, 1L << 40, Long.MIN_VALUE, 'a', '\u2c2f'),
-                        List.of(-0.0, 0.1, 0.5, -2.5, 2e23, 1.9e22, 4.9e-324, Double.NaN, 0.1f, 1.0e10f, true, (byte) -1, (short) 9),
-                        List.of(new BigDecimal("-0.015"), new BigDecimal("1E+3"), new BigDecimal("123456789012345678901.5")),
-                        List.of(BigInteger.TEN, new BigInteger("-98765432109876543210"), MathContext.DECIMAL64, RoundingMode.HALF_EVEN),
-                        List.of(instant, instant.plusNanos(100_000), Instant.MIN, offset, offset.getOffset(), ZoneOffset.UTC),
-                        List.of(LocalDate.from(offset), LocalDate.of(-4, 2, 29), LocalTime.from(offset), LocalDateTime.from(offset)),
-                        List.of(OffsetTime.from(offset), ZonedDateTime.from(offset), Year.of(2028), YearMonth.of(2030, 2)),
-                        List.of(MonthDay.of(2, 29), Month.MAY, DayOfWeek.SUNDAY, Period.of(1, -14, 40), Duration.ofNanos(-1_500)),
-                        List.of(Duration.ofDays(400), ChronoUnit.MILLIS, ChronoUnit.MONTHS, ChronoField.ALIGNED_WEEK_OF_YEAR),
-                        List.of(DateTimeFormatter.ISO_LOCAL_DATE, DateTimeFormatter.ISO_INSTANT, DateTimeFormatter.ISO_OFFSET_DATE_TIME),
+                        List.of(
+                                "",
+                                " a\u2003",
+                                "-12",
+                                "+1f",
+                                "1.9e22",
+                                "\u2c2f\u0130\u00df",
+                                "\u2c5f",
+                                "\u0661\u0662",
+                                "\ud800"),
+                        List.of(
+                                "2030-02-28",
+                                "10:00",
+                                "PT-0.5S",
+                                "P1M",
+                                "+01",
+                                instant.toString(),
+                                offset.toString(),
+                                "a\nb"),
+                        List.of(
+                                -1,
+                                0,
+                                1,
+                                2,
+                                7,
+                                16,
+                                31,
+                                2030,
+                                -1L,
+                                0L,
+                                3L,
+                                86_399L,
+                                1L << 40,
+                                Long.MIN_VALUE,
+                                'a',
+                                '\u2c2f'),
+                        List.of(
+                                -0.0,
+                                0.1,
+                                0.5,
+                                -2.5,
+                                2e23,
+                                1.9e22,
+                                4.9e-324,
+                                Double.NaN,
+                                0.1f,
+                                1.0e10f,
+                                true,
+                                (byte) -1,
+                                (short) 9),
+                        List.of(
+                                new BigDecimal("-0.015"),
+                                new BigDecimal("1E+3"),
+                                new BigDecimal("123456789012345678901.5")),
+                        List.of(
+                                BigInteger.TEN,
+                                new BigInteger("-98765432109876543210"),
+                                MathContext.DECIMAL64,
+                                RoundingMode.HALF_EVEN),
+                        List.of(
+                                instant,
+                                instant.plusNanos(100_000),
+                                Instant.MIN,
+                                offset,
+                                offset.getOffset(),
+                                ZoneOffset.UTC),
+                        List.of(
+                                LocalDate.from(offset),
+                                LocalDate.of(-4, 2, 29),
+                                LocalTime.from(offset),
+                                LocalDateTime.from(offset)),
+                        List.of(
+                                OffsetTime.from(offset),
+                                ZonedDateTime.from(offset),
+                                Year.of(2028),
+                                YearMonth.of(2030, 2)),
+                        List.of(
+                                MonthDay.of(2, 29),
+                                Month.MAY,
+                                DayOfWeek.SUNDAY,
+                                Period.of(1, -14, 40),
+                                Duration.ofNanos(-1_500)),
+                        List.of(
+                                Duration.ofDays(400),
+                                ChronoUnit.MILLIS,
+                                ChronoUnit.MONTHS,
+                                ChronoField.ALIGNED_WEEK_OF_YEAR),
+                        List.of(
+                                DateTimeFormatter.ISO_LOCAL_DATE,
+                                DateTimeFormatter.ISO_INSTANT,
+                                DateTimeFormatter.ISO_OFFSET_DATE_TIME),
                         List.of(UTF_8, new UUID(1, -2), HexFormat.of(), Base64.getDecoder(), Base64.getMimeEncoder()),
                         List.of(Pattern.compile("(?i)\\w+|\\s"), Locale.ROOT))
                 .flatMap(List::stream);

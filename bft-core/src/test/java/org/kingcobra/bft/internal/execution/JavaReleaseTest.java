@@ -82,7 +82,8 @@ class JavaReleaseTest {
 
     @Test
     void onlyUnportableServicesOnAnotherReleaseAreStopped() {
-        assertEquals(Optional.empty(), group.executor.onJava(25, Optional.empty()).refusalOfJava(17));
+        assertEquals(
+                Optional.empty(), group.executor.onJava(25, Optional.empty()).refusalOfJava(17));
         group.executor.onJava(17, Optional.of("of toLowerCase"));
         assertEquals(Optional.empty(), group.executor.refusalOfJava(0));
         assertEquals(Optional.empty(), group.executor.refusalOfJava(17));

@@ -131,7 +131,8 @@ final class InMemoryGroup {
             };
         });
         ExecutionLimits rules = new ExecutionLimits(settings.window(), settings.checkpointInterval());
-        return at.customize.apply(new BatchExecutor(genesis, check, List.of(counter), rules.withStoredBytesMax(1 << 30)));
+        return at.customize.apply(
+                new BatchExecutor(genesis, check, List.of(counter), rules.withStoredBytesMax(1 << 30)));
     }
 
     /** A client sends this number of operations to all running replicas, each in its own envelope. */

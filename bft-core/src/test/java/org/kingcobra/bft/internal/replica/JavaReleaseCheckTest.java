@@ -23,7 +23,9 @@ class JavaReleaseCheckTest {
     }
 
     private void submit(ByteString command) {
-        replica.rejoin(command, replica.node().executor().firstFreeOperation(group.identity(0).id()));
+        replica.rejoin(
+                command,
+                replica.node().executor().firstFreeOperation(group.identity(0).id()));
         group.pass(1_000_000);
     }
 
