@@ -20,19 +20,28 @@ class GuaranteesTest {
     private static final List<String> LATER_TIERS = List.of("Tag(\"nightly\")", "Tag(\"release\")");
 
     private final String page = read(ROOT.resolve("docs/reference/guarantees.md"));
-    private final String readme = read(ROOT.resolve("README.md")).replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1");
+
+    /** The list of promises in a section. */
+    private static String promises(String text, String heading, String nextHeading) {
+        return withoutLinks(text.substring(text.indexOf("- **", text.indexOf(heading)), text.indexOf(nextHeading)));
+    }
+
+    private static String withoutLinks(String text) {
+        return text.replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1");
+    }
 
     @Test
-    void eachSentenceOfTheGuaranteesHasARowAndEachRowQuotesReadme() {
+    void eachSentenceOfTheGuaranteesHasARowAndEachRowQuotesOne() {
+        String details = promises(page, "## The guarantees in detail", "## Total order");
+        String readme = read(ROOT.resolve("README.md"));
+        String promised = withoutLinks(readme) + details;
         List<String> quotes =
                 find("(?m)^\\| \"(.*?)\" \\|", page).map(row -> row.group(1)).toList();
         assertEquals(
                 List.of(),
-                quotes.stream().filter(quote -> !readme.contains(quote)).toList());
+                quotes.stream().filter(quote -> !promised.contains(quote)).toList());
 
-        String guarantees = readme.substring(
-                        readme.indexOf("- **", readme.indexOf("## Guarantees")), readme.indexOf("## Limits"))
-                .replaceAll("\\*\\*.*?\\*\\*", "");
+        String guarantees = (promises(readme, "## Guarantees", "## Limits") + details).replaceAll("\\*\\*.*?\\*\\*", "");
         assertEquals(
                 List.of(),
                 find("[^.]+\\.", guarantees)
