@@ -66,7 +66,7 @@ public final class ClientRequests {
 
     /**
      * Gives a client a new key. The client keeps its id, its state and its sanctions, and the old key can send nothing afterwards.
-     * After the client's own rotation, it still signs for coins that it has reserved, until their deadline (docs/explanation/ledger.md).
+     * The standard services no longer accept its signatures either, such as payment slips that are still unredeemed.
      * The client's current key may send it. With {@link KeyRecovery#BY_PARTY}, so may the party and its recovery registrars.
      *
      * @param client the client's id

@@ -122,17 +122,6 @@ public interface Context {
         return client;
     }
 
-    /**
-     * Tells whether a client's permit is older than a batch. If so, only the client itself has replaced its key since.
-     *
-     * @param client the client's id
-     * @param batch a sequence number
-     * @return false after a key recovery, a revocation or a new role in or after that batch, and without a permit
-     */
-    default boolean hasSamePermitSince(ClientId client, long batch) {
-        return false;
-    }
-
     /** Whether this is the id of a client, as far as the group can know. */
     default boolean isKnown(ClientId client) {
         return true;

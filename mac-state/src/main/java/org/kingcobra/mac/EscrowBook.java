@@ -56,7 +56,7 @@ final class EscrowBook {
         }
     }
 
-    private record Deadline(Reservation terms, TimerId timer) {}
+    private record Deadline(Instant end, TimerId timer) {}
 
     /** The open escrows from one id up to another. As a timer, it refunds them. */
     private record RefundRange(EscrowId first, EscrowId last) {}
@@ -93,9 +93,7 @@ final class EscrowBook {
         Ledger.requireKnown(open.payee(), call);
         coins.open(open.payee(), call);
         hops.withRoom(call, () -> {
-            Reservation terms =
-                    new Reservation(call.keyOf(payer), call.ordered().sequence(), end);
-            Deadline deadline = new Deadline(terms, call.at(end, new RefundRange(id, id)));
+            Deadline deadline = new Deadline(end, call.at(end, new RefundRange(id, id)));
             escrows.put(id, new Escrow(payer, open.payee(), Optional.of(coin), "", Optional.of(deadline)));
         });
         return new OpenedEscrow(id, coin);
@@ -228,13 +226,14 @@ final class EscrowBook {
         return escrows.contains(id);
     }
 
-    /** Unlocks a coin if it is reserved for a slip, and returns that reservation. */
-    Optional<Reservation> endReservation(PaymentSlip slip, Posting posting, Invocation call) {
-        return coins.find(slip.spend().coin())
-                .filter(held -> held.holder().equals(call.clientOf(slip.signer())))
+    /** Unlocks a coin if its payer has reserved it for a slip, and returns whether that was so. */
+    boolean endReservation(ClientId payer, CoinId coin, Posting posting, Invocation call) {
+        Optional<EscrowId> reservation = coins.find(coin)
+                .filter(held -> held.holder().equals(payer))
                 .flatMap(CoinBook.Holding::escrow)
-                .filter(id -> isReservation(id, escrows.get(id).orElseThrow()))
-                .map(id -> close(id, posting, call).deadline.orElseThrow().terms);
+                .filter(id -> isReservation(id, escrows.get(id).orElseThrow()));
+        reservation.ifPresent(id -> close(id, posting, call));
+        return reservation.isPresent();
     }
 
     private Escrow close(EscrowId id, Posting posting, Invocation call) {
@@ -256,7 +255,7 @@ final class EscrowBook {
     /** This uses the present, so a late timer of another service cannot race with the ledger's own timer. */
     private boolean hasExpired(Escrow escrow, Invocation call) {
         return escrow.deadline
-                .filter(due -> !due.terms.end().isAfter(hops.now(call)))
+                .filter(due -> !due.end.isAfter(hops.now(call)))
                 .isPresent();
     }
 

@@ -33,7 +33,7 @@ final class HopLog {
     private static final int EXPIRED_WEIGHT_PER_COMMAND = 8 * HOP_WEIGHT;
 
     /** @param sender the {@link Invocation#quotaAccount} that is charged for the hop */
-    private record Stored(long sender, Hop hop, Optional<Reservation> reservation) {}
+    private record Stored(long sender, Hop hop) {}
 
     private record BySender(long sender, long payment) {}
 
@@ -88,7 +88,7 @@ final class HopLog {
                 isSameCommand ? last.oldest : removeBefore(payment.time().minus(retention));
         boolean hasRoom = makeRoom(2 * weight(hop), call); // More than the hop adds, so that an excess shrinks.
         long sender = call.quotaAccount();
-        hops.put(payment.number(), new Stored(sender, hop, Optional.empty()));
+        hops.put(payment.number(), new Stored(sender, hop));
         bySender.put(new BySender(sender, payment.number()), Done.DONE);
         signedCoins(hop).forEach(coin -> signedAway.put(coin, payment.number()));
         span.set(new Span(payment.number(), oldest, payment.time(), hop.sequence(), index));
@@ -168,17 +168,6 @@ final class HopLog {
 
     Optional<Hop> find(long number) {
         return hops.get(number).map(Stored::hop);
-    }
-
-    /** Records that a payment took a reserved coin. The hop's payer is charged, as for the hop. */
-    void keepReservation(Payment payment, Reservation terms, Invocation call) {
-        Stored old = hops.get(payment.number()).orElseThrow();
-        Stored next = new Stored(old.sender, old.hop, Optional.of(terms));
-        call.withoutQuota(payment.from(), () -> hops.update(payment.number(), old, any -> next));
-    }
-
-    Optional<Reservation> reservationOf(Hop hop) {
-        return hops.get(hop.payment().number()).flatMap(Stored::reservation);
     }
 
     Hop require(long number) {

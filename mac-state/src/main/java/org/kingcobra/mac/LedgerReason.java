@@ -39,7 +39,6 @@ enum LedgerReason implements Reason {
     SIGNER_NOT_SERVED(
             "the signer's party is suspended, or the signer has no permit: try again when the group serves it"),
     SIGNER_KEY_REPLACED("the key {0} does not sign for its client now: ask for new terms, signed with the current key"),
-    RESERVED_BY_OTHER_KEY("only a slip of the key that reserved this coin can move it: reserve another coin"),
     SIGNER_MISSING("expected a signature of client {0}"),
     ;
 

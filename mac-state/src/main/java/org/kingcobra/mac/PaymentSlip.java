@@ -16,7 +16,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  * signed the coin away to someone else, the answer proves a {@link DoubleSpend}.
  *
  * <p>As a payer, create slips through {@link MacClient#reserve}. It reserves a coin of the right value, so that you
- * cannot accidentally promise a coin twice.
+ * cannot accidentally promise a coin twice. A replacement of your key voids its slips, so let them be redeemed first.
  *
  * @param signer the key that has signed. Its client is the payer, whose id {@code ClientRequests.ClientOf} returns
  * @param spend the coin and its receiver

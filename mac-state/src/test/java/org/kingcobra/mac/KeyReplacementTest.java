@@ -68,20 +68,19 @@ class KeyReplacementTest {
         cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, slip(ALICE, spend(2, 0, CAROL)));
         Coin reserved =
                 cast.done(next, new OpenEscrow(ALICE.id(), 10, DEADLINE)).coin();
-        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, CAROL, slip(ALICE, reserved.to(CAROL.id())));
+        cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, slip(ALICE, reserved.to(CAROL.id())));
         assertEquals(List.of(), cast.heard);
     }
 
     @Test
-    void aReservedSlipIsPaidAfterBothSidesHaveReplacedTheirKeys() {
+    void onlyTheNewKeySpendsACoinThatTheOldKeyHasReserved() {
         Coin reserved =
                 cast.done(ALICE, new OpenEscrow(ALICE.id(), 10, DEADLINE)).coin();
-        Redeem promised = slip(ALICE, reserved.to(CAROL.id()));
         Identity next = cast.replaceKey(ALICE);
 
-        cast.refused(LedgerStatus.RESERVED_FOR_SLIPS, next, slip(next, reserved.to(ALICE.id())));
-        assertTrue(cast.done(cast.replaceKey(CAROL), promised).isPaid());
-        assertTrue(cast.done(BOB, slip(ALICE, reserved.to(BOB.id()))) instanceof Redeemed.DoubleSpent);
+        cast.refused(LedgerStatus.SIGNER_REVOKED, BOB, slip(ALICE, reserved.to(BOB.id())));
+        assertTrue(cast.done(cast.replaceKey(CAROL), slip(next, reserved.to(CAROL.id())))
+                .isPaid());
         cast.assertBalances(10, 100, 10);
     }
 
@@ -119,16 +118,15 @@ class KeyReplacementTest {
     }
 
     @Test
-    void aRotationHidesNoDoubleSpendOfAReservedCoinBeforeItsDeadline() {
+    void theOldKeyCannotFrameItsClientWithACoinThatItHadReserved() {
         Coin reserved =
                 cast.done(ALICE, new OpenEscrow(ALICE.id(), 10, DEADLINE)).coin();
-        Redeem promised = new Redeem(PaymentSlip.sign(GROUP, ALICE, reserved.to(BOB.id()), 100_000 * DEADLINE));
-        cast.done(ALICE, slip(ALICE, reserved.to(ALICE.id())));
+        cast.done(CAROL, slip(ALICE, reserved.to(CAROL.id())));
         cast.replaceKey(ALICE);
 
-        assertTrue(cast.done(BOB, promised) instanceof Redeemed.DoubleSpent);
-        cast.harness.advance(Cast.HOUR);
-        cast.refused(LedgerStatus.SIGNER_REVOKED, BOB, promised);
+        cast.refused(LedgerStatus.SIGNER_REVOKED, BOB, slip(ALICE, reserved.to(BOB.id())));
+        cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, slip(ALICE, reserved.to(CAROL.id())));
+        assertEquals(List.of(), cast.heard);
     }
 
     @Test
