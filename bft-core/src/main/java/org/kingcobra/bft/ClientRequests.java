@@ -70,7 +70,8 @@ public final class ClientRequests {
      * The client's current key may send it. With {@link KeyRecovery#BY_PARTY}, so may the party and its recovery registrars.
      *
      * @param client the client's id
-     * @param newKey a key that has never been used in this group
+     * @param newKey a key that has never been used in this group, not even as a payee. A service that keeps something for
+     *     that key can refuse this command in a {@code Definition.on} listener, as the ledger does
      * @param proof the new key's signature of {@link #statement}, so that a mistyped key loses nothing
      */
     public record ReplaceKey(ClientId client, ClientId newKey, ByteString proof) implements Command<Done> {

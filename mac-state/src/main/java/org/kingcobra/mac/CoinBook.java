@@ -88,6 +88,10 @@ final class CoinBook {
         return accounts.get(key).map(Account.Packed::unpack).orElse(Account.EMPTY);
     }
 
+    boolean hasAccount(ClientId key) {
+        return accounts.contains(key);
+    }
+
     Optional<Holding> find(CoinId id) {
         return coins.get(id.serial());
     }
@@ -179,7 +183,7 @@ final class CoinBook {
 
     /**
      * The receiver of a debt. An existing account was admitted once, so it is never refused. In an open group, its key may have
-     * become the later key of another client since.
+     * become the new key of a party since.
      */
     ClientId creditor(ClientId payee, Invocation call) {
         if (!call.isKnown(payee) && !accounts.contains(payee)) {

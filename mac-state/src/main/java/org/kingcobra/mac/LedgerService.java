@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import org.kingcobra.bft.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.Context.StakeRegistry;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
@@ -71,8 +73,16 @@ public final class LedgerService implements StakeRegistry {
         coins = new CoinBook(service, hops, statements, configuration.supplyCap());
         escrows = new EscrowBook(service, coins, hops, configuration);
         definePayments(service);
-        defineSignedTerms(service);
+        ReceiptBook receipts = new ReceiptBook(service);
+        defineSignedTerms(service, receipts);
         defineQueries(service);
+        // Nobody can act as a later key of a client, so what that key holds would be lost.
+        service.on(
+                ReplaceKey.class,
+                (replace, call) -> call.require(
+                        !coins.hasAccount(replace.newKey()) && !receipts.isHolder(replace.newKey()),
+                        CoreStatus.PERMIT_REFUSED,
+                        LedgerReason.KEY_IS_A_PAYEE.with()));
         service.event(Received.class, Received::isVisible);
         service.retainEvents(EVENTS_MAX, EVENT_BYTES_MAX);
         // A spend whose hop has gone by can never succeed, so the payer may choose other coins under the same id.
@@ -112,8 +122,7 @@ public final class LedgerService implements StakeRegistry {
         ofServices.command(Money.ReleasePart.class, escrows::releasePart);
     }
 
-    private void defineSignedTerms(Definition service) {
-        ReceiptBook receipts = new ReceiptBook(service);
+    private void defineSignedTerms(Definition service, ReceiptBook receipts) {
         TransactionCommands transactions = new TransactionCommands(service, coins, hops, receipts, configuration);
         service.command(Redeem.class, new SlipCommands(service, coins, hops, escrows)::redeem);
         service.action(Commit.class, transactions::commit);

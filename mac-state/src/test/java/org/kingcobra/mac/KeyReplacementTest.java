@@ -17,6 +17,7 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.ClientRequests.PermitClient;
 import org.kingcobra.bft.ClientRequests.ReplaceKey;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Permit.KeyRecovery;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -127,6 +128,22 @@ class KeyReplacementTest {
         cast.refused(LedgerStatus.SIGNER_REVOKED, BOB, slip(ALICE, reserved.to(BOB.id())));
         cast.refused(LedgerStatus.ALREADY_TRANSFERRED, CAROL, slip(ALICE, reserved.to(CAROL.id())));
         assertEquals(List.of(), cast.heard);
+    }
+
+    @Test
+    void aKeyThatHasReceivedCoinsCannotBecomeAnotherClientsKey() {
+        cast.done(BOB, new Pay(CAROL.id(), 5));
+
+        cast.refused(CoreStatus.PERMIT_REFUSED, ALICE, ReplaceKey.signedBy(CAROL, GROUP, ALICE.id()));
+        cast.done(CAROL, new Pay(ALICE.id(), 5));
+        cast.done(ALICE, new Pay(BOB.id(), 25));
+    }
+
+    @Test
+    void aKeyThatHoldsAGoodsReceiptCannotBecomeAnotherClientsKey() {
+        cast.done(ALICE, new Commit(Trades.signed(Trades.issuing(Trades.TEA, CAROL, "", 1))));
+
+        cast.refused(CoreStatus.PERMIT_REFUSED, ALICE, ReplaceKey.signedBy(CAROL, GROUP, ALICE.id()));
     }
 
     @Test

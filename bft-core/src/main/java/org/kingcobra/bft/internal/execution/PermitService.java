@@ -257,6 +257,7 @@ final class PermitService {
                         isOwn ? old.batch() : call.ordered().sequence(),
                         old.replacements() + 1),
                 isOwn ? Reserve.ORDINARY : recovery);
+        call.broadcast(request); // Only a service knows what others have given to the new key.
     }
 
     private PermitPage drop(DropPermits request, Invocation call) {
