@@ -181,18 +181,6 @@ public final class BoxFusion {
 
     /** The result of fusing boxes. The outcomes are tested in the order of their declaration. */
     public sealed interface BoxResult {
-        /** Calls the one method of {@code cases} that fits this value, and returns its result. */
-        <R> R match(Cases<R> cases);
-
-        /** One branch for each outcome. */
-        interface Cases<R> {
-            R tooFewReadings(TooFewReadings result);
-
-            R noQuorum(NoQuorum result);
-
-            R fused(Fused result);
-        }
-
         /** How the bounds relate to the qualifying points. */
         enum Tightness {
             /** The smallest box around all qualifying points. */
@@ -205,27 +193,12 @@ public final class BoxFusion {
         }
 
         /** There are fewer boxes than a qualifying point needs. */
-        record TooFewReadings(int present, int needed) implements BoxResult {
-            @Override
-            public <R> R match(Cases<R> cases) {
-                return cases.tooFewReadings(this);
-            }
-        }
+        record TooFewReadings(int present, int needed) implements BoxResult {}
 
         /** No point lies in enough boxes: at least {@code minFaulty} sensors, more than tau, are faulty or missing. */
-        record NoQuorum(int maxOverlap, int needed, int present, int minFaulty) implements BoxResult {
-            @Override
-            public <R> R match(Cases<R> cases) {
-                return cases.noQuorum(this);
-            }
-        }
+        record NoQuorum(int maxOverlap, int needed, int present, int minFaulty) implements BoxResult {}
 
         /** The boxes were fused. {@code maxOverlap} is exact if the bounds are, and otherwise an upper limit. */
-        record Fused(Box bounds, Tightness tightness, int maxOverlap, int present) implements BoxResult {
-            @Override
-            public <R> R match(Cases<R> cases) {
-                return cases.fused(this);
-            }
-        }
+        record Fused(Box bounds, Tightness tightness, int maxOverlap, int present) implements BoxResult {}
     }
 }

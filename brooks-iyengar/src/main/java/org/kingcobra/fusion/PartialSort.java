@@ -31,7 +31,7 @@ final class PartialSort {
     /**
      * Moves the {@code wanted} smallest of the first {@code size} values to the front; the largest of them ends at
      * {@code wanted - 1}. Quickselect with three-way partition (Dijkstra) and median of three (Hoare); after
-     * 2 log2(size) rounds a heap takes over (introselect, Musser 1997).
+     * 2 log2(size) rounds the JDK's O(n log n) sort takes over (introselect, Musser 1997).
      */
     static void select(long[] values, int size, int wanted) {
         select(values, size, wanted - 1, 2 * (Integer.SIZE - Integer.numberOfLeadingZeros(size)));
@@ -43,7 +43,7 @@ final class PartialSort {
         int partitions = 0;
         while (to - from > 1) {
             if (partitions++ == partitionsMax) {
-                heapSelect(values, from, to, target);
+                Arrays.sort(values, from, to);
                 return;
             }
             long pivot = medianOfThree(values[from], values[(from + to) >>> 1], values[to - 1]);
@@ -74,41 +74,5 @@ final class PartialSort {
 
     private static long medianOfThree(long a, long b, long c) {
         return Math.max(Math.min(a, b), Math.min(Math.max(a, b), c));
-    }
-
-    /** Keeps the smallest {@code target - from + 1} values in a heap with the largest on top. */
-    static void heapSelect(long[] values, int from, int to, int target) {
-        int heapSize = target - from + 1;
-        for (int i = heapSize / 2 - 1; i >= 0; i--) {
-            sink(values, from, heapSize, i);
-        }
-        for (int i = target + 1; i < to; i++) {
-            if (values[i] < values[from]) {
-                swap(values, i, from);
-                sink(values, from, heapSize, 0);
-            }
-        }
-        swap(values, from, target);
-    }
-
-    private static void sink(long[] values, int from, int heapSize, int start) {
-        int at = start;
-        while (2 * at + 1 < heapSize) {
-            int child = 2 * at + 1;
-            if (child + 1 < heapSize && values[from + child + 1] > values[from + child]) {
-                child++;
-            }
-            if (values[from + at] >= values[from + child]) {
-                return;
-            }
-            swap(values, from + at, from + child);
-            at = child;
-        }
-    }
-
-    private static void swap(long[] values, int i, int j) {
-        long kept = values[i];
-        values[i] = values[j];
-        values[j] = kept;
     }
 }

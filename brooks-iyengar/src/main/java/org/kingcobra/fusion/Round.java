@@ -3,7 +3,6 @@ package org.kingcobra.fusion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.kingcobra.fusion.FusionResult.Accused;
 
 /** The sensor reports of one round, converted to the parallel arrays on which the fusion algorithm works. */
@@ -24,10 +23,9 @@ final class Round {
         lows = new long[sensors];
         highs = new long[sensors];
         sensorOfReading = new int[sensors];
-        Filing filing = new Filing();
+        int sensor = 0;
         for (SensorReport report : reports) {
-            report.match(filing).ifPresent(evidence -> proven.add(new Accused(filing.sensor, evidence)));
-            filing.sensor++;
+            file(sensor++, report);
         }
         SelfCheck.check(
                 present + missing + proven.size() == sensors, "%s readings do not add up to %s", present, sensors);
@@ -68,33 +66,19 @@ final class Round {
         return accused;
     }
 
-    /** Sorts each report into the columns or counts, and returns the fault that the report itself proves. */
-    private final class Filing implements SensorReport.Cases<Optional<SensorFault>> {
-        private int sensor;
-
-        @Override
-        public Optional<SensorFault> reading(Interval interval) {
-            lows[present] = interval.lo();
-            highs[present] = interval.hi();
+    /** Sorts a report into the columns, the count of missing reports, or the proven faults. */
+    private void file(int sensor, SensorReport report) {
+        if (report instanceof SensorReport.Reading reading) {
+            lows[present] = reading.interval().lo();
+            highs[present] = reading.interval().hi();
             sensorOfReading[present] = sensor;
             present++;
-            return Optional.empty();
+            return;
         }
-
-        @Override
-        public Optional<SensorFault> missing() {
-            missing++;
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<SensorFault> equivocator() {
-            return Optional.of(SensorFault.EQUIVOCATION);
-        }
-
-        @Override
-        public Optional<SensorFault> violator() {
-            return Optional.of(SensorFault.PROTOCOL_VIOLATION);
+        switch ((SensorReport.Unusable) report) {
+            case MISSING -> missing++;
+            case EQUIVOCATION -> proven.add(new Accused(sensor, SensorFault.EQUIVOCATION));
+            case PROTOCOL_VIOLATION -> proven.add(new Accused(sensor, SensorFault.PROTOCOL_VIOLATION));
         }
     }
 }

@@ -23,23 +23,7 @@ class PartialSortProperties {
     }
 
     @Property
-    void theHeapSelectsInAnyRangeOfTheColumn(
-            @ForAll @Size(min = 1, max = 60) long[] values,
-            @ForAll @IntRange(max = 59) int first,
-            @ForAll @IntRange(max = 59) int second) {
-        int from = Math.min(first, second) % values.length;
-        int target = from + Math.max(first, second) % (values.length - from);
-        long[] sorted = values.clone();
-        Arrays.sort(sorted, from, sorted.length);
-        long[] selected = values.clone();
-        PartialSort.heapSelect(selected, from, selected.length, target);
-        assertEquals(sorted[target], selected[target]);
-        Arrays.sort(selected, from, target + 1);
-        assertArrayEquals(Arrays.copyOf(sorted, target + 1), Arrays.copyOf(selected, target + 1));
-    }
-
-    @Property
-    void partitionAndHeapAgreeWhereverTheOneHandsOverToTheOther(
+    void partitionAndSortAgreeWhereverTheOneHandsOverToTheOther(
             @ForAll @Size(min = 1, max = 90) @LongRange(min = -40, max = 40) long[] values,
             @ForAll @IntRange(max = 89) int wanted,
             @ForAll @IntRange(max = 5) int partitionsMax) {
