@@ -3,8 +3,6 @@ package org.kingcobra.advice;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.math.BigInteger;
-import java.util.Optional;
-import java.util.function.ToIntFunction;
 
 /**
  * Quality of service: a moving average of how fast and how reliably a member answers, from 0 to 1,000,000 millionths.
@@ -47,28 +45,6 @@ public final class Qos {
      */
     public static int afterFailure(int qos) {
         return towards(qos, 0);
-    }
-
-    /**
-     * Routes a request: the candidate with the highest QoS / (1 + open requests), and the first of equals. Empty without candidates.
-     *
-     * @param openRequests how many requests a candidate has not answered yet; not negative
-     */
-    public static <T> Optional<T> route(
-            Iterable<T> candidates, ToIntFunction<T> qosMillionths, ToIntFunction<T> openRequests) {
-        Optional<T> best = Optional.empty();
-        long bestQos = -1;
-        long bestLoad = 1;
-        for (T candidate : candidates) {
-            long qos = qosMillionths.applyAsInt(candidate);
-            long load = 1L + openRequests.applyAsInt(candidate);
-            if (qos * bestLoad > bestQos * load) {
-                best = Optional.of(candidate);
-                bestQos = qos;
-                bestLoad = load;
-            }
-        }
-        return best;
     }
 
     private static int towards(int qos, int mark) {

@@ -3,8 +3,6 @@ package org.kingcobra.advice;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class QosTest {
@@ -37,23 +35,5 @@ class QosTest {
             qos = Qos.afterReply(qos, 0, 1_000);
         }
         assertEquals(45, replies);
-    }
-
-    @Test
-    void routingSharesOpenRequestsInProportionToQos() {
-        int[] qos = {300_000, 900_000, 600_000};
-        int[] open = new int[3];
-        for (int request = 0; request < 60; request++) {
-            open[
-                    Qos.route(List.of(0, 1, 2), seller -> qos[seller], seller -> open[seller])
-                            .orElseThrow()]++;
-        }
-        assertEquals(List.of(10, 30, 20), List.of(open[0], open[1], open[2]));
-    }
-
-    @Test
-    void routingTakesTheFirstOfEqualsEvenWithoutQos() {
-        assertEquals(Optional.of("a"), Qos.route(List.of("a", "b"), seller -> 0, seller -> 0));
-        assertEquals(Optional.empty(), Qos.route(List.of(), seller -> 0, seller -> 0));
     }
 }
