@@ -46,12 +46,12 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
 
         /** The notes' form |In x r - Out x r - H|, which takes overpayment for evasion. */
         public Rational absolute() {
-            return abs(signed());
+            return signed().abs();
         }
 
         /** The notes' form ||In - Out| x r - H|. It differs from the other where Out exceeds In. */
         public Rational fromStorage() {
-            return abs(abs(inflow.minus(outflow)).times(taxRate).minus(collected));
+            return inflow.minus(outflow).abs().times(taxRate).minus(collected).abs();
         }
     }
 
@@ -157,10 +157,6 @@ public record ColoredMoney<P extends Comparable<P>>(Estimate estimate, List<Asse
                 .map(term)
                 .filter(value -> value.signum() > 0)
                 .reduce(Rational.ZERO, Rational::plus);
-    }
-
-    private static Rational abs(Rational value) {
-        return value.times(Rational.of(value.signum()));
     }
 
     private enum Sector {

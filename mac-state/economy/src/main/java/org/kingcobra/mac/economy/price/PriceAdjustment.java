@@ -64,34 +64,6 @@ public final class PriceAdjustment {
     }
 
     /**
-     * The demand of buyers who spend fixed shares of their budgets. Each buyer's row of shares adds up to 1.
-     *
-     * @throws IllegalArgumentException unless each of at least one buyer has a valid budget, and a row of shares that
-     *     adds up to 1
-     */
-    public static UnaryOperator<double[]> cobbDouglas(double[] budgets, double[][] shares) {
-        checkArgument(
-                budgets.length > 0 && budgets.length == shares.length,
-                "expected a row of shares for each of at least one buyer");
-        double[] spending = new double[shares[0].length];
-        for (int buyer = 0; buyer < budgets.length; buyer++) {
-            checkAmount("budget", budgets[buyer]);
-            checkGoods(spending.length, shares[buyer]);
-            double sum = Arrays.stream(shares[buyer]).sum();
-            checkArgument(Math.abs(sum - 1) <= 1e-9, "expected shares that add up to 1, got %s", sum);
-            for (int good = 0; good < spending.length; good++) {
-                spending[good] += budgets[buyer] * shares[buyer][good];
-            }
-        }
-        return prices -> {
-            checkGoods(spending.length, prices);
-            return IntStream.range(0, spending.length)
-                    .mapToDouble(good -> spending[good] == 0 ? 0 : spending[good] / prices[good])
-                    .toArray();
-        };
-    }
-
-    /**
      * Buyers bid on each good in proportion to the utility that it gave them in the last round. They start with equal
      * bids on the goods they want. Returns a series per good, which converges to the equilibrium price.
      * A good that is sold out gets no bids, so its series stays at 0.

@@ -97,7 +97,10 @@ public final class TradingNetwork {
 
         /** The values of the buyers who buy, minus those of the sellers who sell. */
         public long welfare() {
-            return TradingNetwork.welfare(accepted);
+            return accepted.stream()
+                    .map(Link::agent)
+                    .mapToLong(agent -> agent.sells() ? -agent.value() : agent.value())
+                    .reduce(0, Math::addExact);
         }
 
         /** The asks that a trader collects, minus the bids that it pays. */
@@ -149,18 +152,6 @@ public final class TradingNetwork {
         Play play = new Play(offers.buildOrThrow(), accepted);
         check(isEquilibrium(play), "%s is no equilibrium", play);
         return play;
-    }
-
-    /**
-     * Whether the greatest possible welfare falls without this link.
-     *
-     * @throws IllegalArgumentException if the link is not in the network
-     */
-    public boolean isEssential(Link link) {
-        checkArgument(links.contains(link), "expected a link of the network, got %s", link);
-        TradingNetwork without = new TradingNetwork(
-                links.stream().filter(other -> !other.equals(link)).toList());
-        return welfare(without.efficientTrades()) < welfare(efficientTrades());
     }
 
     /**
@@ -282,12 +273,5 @@ public final class TradingNetwork {
             prices.put(trader, Rational.of(least).plus(room.times(Rational.of(rank, ranks.size() + 1L))));
         });
         return prices;
-    }
-
-    private static long welfare(Set<Link> accepted) {
-        return accepted.stream()
-                .map(Link::agent)
-                .mapToLong(agent -> agent.sells() ? -agent.value() : agent.value())
-                .reduce(0, Math::addExact);
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -29,7 +30,8 @@ class PriceAdjustmentProperties {
 
     @Example
     void cobbDouglasPricesConvergeToTheSpendingOnEachGood() {
-        var demand = PriceAdjustment.cobbDouglas(new double[] {10, 30}, new double[][] {{0.2, 0.8, 0}, {0.5, 0.5, 0}});
+        // Cobb-Douglas buyers spend a fixed amount on each good, whatever its price.
+        UnaryOperator<double[]> demand = prices -> new double[] {17 / prices[0], 23 / prices[1], 0};
         List<PriceSeries> series =
                 PriceAdjustment.tatonnement(new double[] {1, 99, 1}, new double[] {1, 1, 1}, demand, 0.5, 60);
         assertArrayEquals(

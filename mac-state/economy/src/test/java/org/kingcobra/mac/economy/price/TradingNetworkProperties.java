@@ -86,7 +86,6 @@ class TradingNetworkProperties {
         assertEquals(bestWelfare(links), play.welfare());
         List<Link> essential =
                 links.stream().filter(link -> isEssential(link, links)).toList();
-        assertEquals(essential, links.stream().filter(network::isEssential).toList());
         for (Link link : links) {
             assertEquals(
                     essential.stream().anyMatch(one -> one.trader().equals(link.trader())),
