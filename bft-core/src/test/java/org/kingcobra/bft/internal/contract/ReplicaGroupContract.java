@@ -47,18 +47,6 @@ import org.kingcobra.bft.model.Limits;
  */
 public abstract class ReplicaGroupContract extends CallersContract {
     @Test
-    void theEngineListsThePromisesThatItDeclines() {
-        try (ContractGroup contract = start()) {
-            List<String> said = contract.group.guarantees().describe();
-            for (Promise promise : Promise.values()) {
-                String prefix = contract.group.guarantees().promises(promise) ? "promised: " : "not promised: ";
-                assertTrue(said.contains(prefix + promise.sentence()), promise.name());
-            }
-            said.forEach(line -> declined(contract, line));
-        }
-    }
-
-    @Test
     void eightConcurrentClientsSeeOneTotalOrder() {
         try (ContractGroup contract = start()) {
             List<CompletableFuture<Reply>> replies = load(contract, CLIENTS);
@@ -148,7 +136,6 @@ public abstract class ReplicaGroupContract extends CallersContract {
             boolean promised = contract.group.guarantees().crashes() >= 1;
             if (!promised) {
                 contract.crash(replica);
-                assertTrue(contract.group.guarantees().describe().contains("tolerates 0 crashed"));
                 declined(contract, "a crash of replica " + replica + " may stop the group for ever");
                 return;
             }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
@@ -36,9 +38,8 @@ class EmbeddedGroupTest {
     @Test
     void theDefaultEngineDeclinesNoPromiseAndSaysWhereTheStateLives() {
         try (ReplicaGroup group = Replicas.embedded(4, Counter::new)) {
-            List<String> lines = group.guarantees().describe();
-            assertTrue(lines.stream().noneMatch(line -> line.startsWith("not promised")), lines::toString);
-            assertTrue(lines.contains("state: in memory; it ends when the group ends"), lines::toString);
+            assertEquals(List.of(Promise.values()), group.guarantees().promises());
+            assertEquals(Durability.MEMORY, group.guarantees().durability());
         }
     }
 
