@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.util.CopyOnWrite;
 import org.kingcobra.bft.model.Limits;
 
 /**
@@ -231,13 +232,11 @@ public final class ClientOptions {
     }
 
     private ClientOptions changed(Consumer<Values> change) {
-        Values draft = new Values(values);
-        change.accept(draft);
-        return new ClientOptions(draft);
+        return new ClientOptions(values.copyWith(change));
     }
 
     /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
-    private static final class Values {
+    private static final class Values extends CopyOnWrite<Values> {
         private Duration timeout = Duration.ofSeconds(15);
         private Duration retryInterval = Duration.ofSeconds(1);
         private Duration linger = Duration.ZERO;
@@ -245,17 +244,5 @@ public final class ClientOptions {
         private int envelopeOperations = 1_024;
         private int envelopeBytes = 256 << 10;
         private boolean verifiesEveryAnswer;
-
-        private Values() {}
-
-        private Values(Values original) {
-            timeout = original.timeout;
-            retryInterval = original.retryInterval;
-            linger = original.linger;
-            envelopesInFlight = original.envelopesInFlight;
-            envelopeOperations = original.envelopeOperations;
-            envelopeBytes = original.envelopeBytes;
-            verifiesEveryAnswer = original.verifiesEveryAnswer;
-        }
     }
 }

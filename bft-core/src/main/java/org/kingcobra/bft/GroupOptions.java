@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.util.CopyOnWrite;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
@@ -302,13 +303,11 @@ public final class GroupOptions {
     }
 
     private GroupOptions changed(Consumer<Values> change) {
-        Values draft = new Values(values);
-        change.accept(draft);
-        return new GroupOptions(draft);
+        return new GroupOptions(values.copyWith(change));
     }
 
     /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
-    private static final class Values {
+    private static final class Values extends CopyOnWrite<Values> {
         private Optional<String> engine = Optional.empty();
         private EngineSettings settings = EngineSettings.DEFAULT;
         private InstantSource clock = () -> Instant.ofEpochMilli(System.currentTimeMillis());
@@ -319,21 +318,6 @@ public final class GroupOptions {
         private Optional<Folder> folder = Optional.empty();
         private Optional<Authority> authority = Optional.empty();
         private int standbys;
-
-        private Values() {}
-
-        private Values(Values options) {
-            engine = options.engine;
-            settings = options.settings;
-            clock = options.clock;
-            clockPeriod = options.clockPeriod;
-            client = options.client;
-            nonce = options.nonce;
-            replicas = options.replicas;
-            folder = options.folder;
-            authority = options.authority;
-            standbys = options.standbys;
-        }
     }
 
     /**
@@ -558,30 +542,17 @@ public final class GroupOptions {
         }
 
         private EngineSettings changed(Consumer<SettingsValues> change) {
-            SettingsValues draft = new SettingsValues(values);
-            change.accept(draft);
-            return new EngineSettings(draft);
+            return new EngineSettings(values.copyWith(change));
         }
 
         /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
-        private static final class SettingsValues {
+        private static final class SettingsValues extends CopyOnWrite<SettingsValues> {
             private Duration leaderTimeout = Duration.ofSeconds(1);
             private Duration leaderTerm = Duration.ofSeconds(5);
             private int batchEnvelopesMax = 400;
             private int envelopeBytesMax = 4 << 20;
             private FormatVersion formatVersion = FormatVersion.NEWEST;
             private Instant confirmedTime = Instant.EPOCH;
-
-            private SettingsValues() {}
-
-            private SettingsValues(SettingsValues original) {
-                leaderTimeout = original.leaderTimeout;
-                leaderTerm = original.leaderTerm;
-                batchEnvelopesMax = original.batchEnvelopesMax;
-                envelopeBytesMax = original.envelopeBytesMax;
-                formatVersion = original.formatVersion;
-                confirmedTime = original.confirmedTime;
-            }
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.internal.util.CopyOnWrite;
 import org.kingcobra.bft.model.Identity;
 
 /**
@@ -254,13 +255,11 @@ public final class ReplicaOptions {
     }
 
     private ReplicaOptions changed(Consumer<Values> change) {
-        Values draft = new Values(values);
-        change.accept(draft);
-        return new ReplicaOptions(draft);
+        return new ReplicaOptions(values.copyWith(change));
     }
 
     /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
-    private static final class Values {
+    private static final class Values extends CopyOnWrite<Values> {
         private Optional<Path> data = Optional.empty();
         private Durability durability = Durability.DURABLE;
         private Optional<Identity> identity = Optional.empty();
@@ -271,21 +270,6 @@ public final class ReplicaOptions {
         private Optional<Duration> historyMaxAge = Optional.empty();
         private OptionalLong historyMaxBytes = OptionalLong.empty();
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
-
-        private Values() {}
-
-        private Values(Values options) {
-            data = options.data;
-            durability = options.durability;
-            identity = options.identity;
-            listen = options.listen;
-            history = options.history;
-            isHistoryOff = options.isHistoryOff;
-            settings = options.settings;
-            historyMaxAge = options.historyMaxAge;
-            historyMaxBytes = options.historyMaxBytes;
-            limits = options.limits;
-        }
     }
 
     /**
@@ -444,26 +428,15 @@ public final class ReplicaOptions {
         }
 
         private ConnectionLimits changed(Consumer<LimitsValues> change) {
-            LimitsValues draft = new LimitsValues(values);
-            change.accept(draft);
-            return new ConnectionLimits(draft);
+            return new ConnectionLimits(values.copyWith(change));
         }
 
         /** Initialized to the defaults. Only {@code changed} modifies them, in a copy that nobody else has seen. */
-        private static final class LimitsValues {
+        private static final class LimitsValues extends CopyOnWrite<LimitsValues> {
             private Duration deadline = Duration.ofSeconds(10);
             private int handshakesPerAddress = 32;
             private int clientsPerAddress = 1_024;
             private int clients = 4_096;
-
-            private LimitsValues() {}
-
-            private LimitsValues(LimitsValues original) {
-                deadline = original.deadline;
-                handshakesPerAddress = original.handshakesPerAddress;
-                clientsPerAddress = original.clientsPerAddress;
-                clients = original.clients;
-            }
         }
     }
 }
