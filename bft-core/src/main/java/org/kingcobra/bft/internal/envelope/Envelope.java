@@ -97,11 +97,12 @@ public record Envelope(
     /** Decodes and checks envelopes: {@link EnvelopeCheck}, or anything with the same results, such as a cache. */
     @FunctionalInterface
     public interface EnvelopeReader {
-        Decoded<Envelope> check(ByteString bytes);
+        /** Checks an envelope whose digest is not known yet. */
+        default Decoded<Envelope> check(ByteString bytes) {
+            return check(bytes, Digest.of(bytes));
+        }
 
         /** As {@link #check(ByteString)}, where the digest of the bytes is known. */
-        default Decoded<Envelope> check(ByteString bytes, Digest digest) {
-            return check(bytes);
-        }
+        Decoded<Envelope> check(ByteString bytes, Digest digest);
     }
 }

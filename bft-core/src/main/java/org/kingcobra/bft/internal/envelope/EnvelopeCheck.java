@@ -99,11 +99,6 @@ public final class EnvelopeCheck implements EnvelopeReader {
     }
 
     @Override
-    public Decoded<Envelope> check(ByteString bytes) {
-        return check(bytes, Digest.of(bytes));
-    }
-
-    @Override
     public Decoded<Envelope> check(ByteString bytes, Digest digest) {
         return form(bytes, digest)
                 .match(

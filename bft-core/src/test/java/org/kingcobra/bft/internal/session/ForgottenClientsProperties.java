@@ -65,7 +65,7 @@ class ForgottenClientsProperties {
         };
         return new BatchExecutor(
                 GENESIS,
-                bytes -> new EnvelopeCheck(GENESIS.groupId(), (client, digest, signature) -> true).check(bytes),
+                new EnvelopeCheck(GENESIS.groupId(), (client, digest, signature) -> true),
                 List.of(new Mount(1, "counter", space -> counter)),
                 new ExecutionLimits(2, 8, clientsMax, 4_000));
     }

@@ -116,9 +116,9 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
     }
 
     /** An ordered envelope leaves the cache. */
-    private Decoded<Envelope> checkOrdered(ByteString bytes) {
-        Envelope known = verified.asMap().remove(Digest.of(bytes));
-        return known == null ? check.check(bytes) : Decoded.valid(known);
+    private Decoded<Envelope> checkOrdered(ByteString bytes, Digest digest) {
+        Envelope known = verified.asMap().remove(digest);
+        return known == null ? check.check(bytes, digest) : Decoded.valid(known);
     }
 
     @Override
