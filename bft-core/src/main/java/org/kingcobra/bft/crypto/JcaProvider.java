@@ -14,7 +14,6 @@ import java.security.Signature;
 import java.security.SignatureException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,10 +34,10 @@ final class JcaProvider implements SignatureProvider {
     private static final int KEY_BYTES = 1_400;
 
     /** DER of an Ed25519 public key up to its 32 bytes (RFC 8410). */
-    private static final ByteString PUBLIC_PREFIX = der("302a300506032b6570032100");
+    private static final ByteString PUBLIC_PREFIX = ByteString.fromHex("302a300506032b6570032100");
 
     /** DER of an Ed25519 private key up to its 32 bytes (RFC 8410). */
-    private static final ByteString PRIVATE_PREFIX = der("302e020100300506032b657004220420");
+    private static final ByteString PRIVATE_PREFIX = ByteString.fromHex("302e020100300506032b657004220420");
 
     private final String name;
     private final LoadingCache<ByteString, Keyed> verifiers;
@@ -165,9 +164,5 @@ final class JcaProvider implements SignatureProvider {
                         return parser.parse(raw);
                     }
                 });
-    }
-
-    private static ByteString der(String hex) {
-        return ByteString.copyFrom(HexFormat.of().parseHex(hex));
     }
 }

@@ -213,15 +213,6 @@ public final class CausalGraph {
         return requireNonNull(stamps.get(event));
     }
 
-    /**
-     * Whether a causal path leads from the first event to the second.
-     *
-     * @throws IllegalArgumentException for an unknown event
-     */
-    public boolean happenedBefore(String earlier, String later) {
-        return stamp(earlier).happenedBefore(stamp(later));
-    }
-
     /** The length of the vector clocks. It can exceed the least possible number of chains. */
     public int chains() {
         return chainLengths.size();

@@ -41,7 +41,7 @@ class CausalGraphProperties {
         for (int from = 0; from < EVENTS; from++) {
             assertEquals(graph.stamp("e" + from), reversed.stamp("e" + from));
             for (int to = 0; to < EVENTS; to++) {
-                assertEquals(before[from][to], graph.happenedBefore("e" + from, "e" + to));
+                assertEquals(before[from][to], graph.stamp("e" + from).happenedBefore(graph.stamp("e" + to)));
                 ordered += before[from][to] ? 1 : 0;
             }
         }

@@ -3,7 +3,6 @@ package org.kingcobra.sim.service;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.chrono.ChronoLocalDate;
 import java.time.temporal.ChronoUnit;
@@ -16,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.internal.util.EpochMicros;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.service.SequenceStep.Advance;
@@ -261,7 +260,7 @@ final class SequenceGenerator {
     private void act(SequenceStep.Act step) {
         run.apply(step);
         for (int left = random.pick(TURNS_IN_A_ROW) - 1; left > 0 && mayOverdraw(); left--) {
-            long next = run.nextTurn().map(SequenceGenerator::micros).orElse(0L);
+            long next = run.nextTurn().map(EpochMicros::of).orElse(0L);
             if (isReachable(next)) {
                 run.apply(new Advance(next));
                 run.apply(step);
@@ -315,7 +314,7 @@ final class SequenceGenerator {
             case 0 -> LongMath.saturatedAdd(run.nextDueMicros(), scalars.offByOne());
             case 1 -> LongMath.saturatedAdd(recentMomentMicros(), scalars.offByOne());
             case 2, 3 -> now;
-            case 4 -> micros(scalars.midnight(now).toInstant());
+            case 4 -> EpochMicros.of(scalars.midnight(now).toInstant());
             default -> now + scalars.longMicros();
         };
         long micros = isReachable(target) ? target : now + Math.max(1, scalars.durationMicros());
@@ -336,11 +335,7 @@ final class SequenceGenerator {
                 moments.add(Instant.EPOCH.plus(date.toEpochDay() + random.below(2), ChronoUnit.DAYS));
             }
         }
-        return moments.isEmpty() ? 0 : micros(random.pick(moments));
-    }
-
-    private static long micros(Instant instant) {
-        return TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, instant));
+        return moments.isEmpty() ? 0 : EpochMicros.of(random.pick(moments));
     }
 
     /** Asks the generator for further requests without sending them, to learn which values it can produce. */

@@ -54,10 +54,6 @@ record Schedules(
     /** The kinds take turns in a cycle of this length. Slow kinds have few turns, so each gets a fair part of even a short run. */
     private static final int TURNS = 24;
 
-    static Schedules of(long seed, int replicas) {
-        return new Schedules(seed, replicas, EnumSet.allOf(FaultKind.class), Optional.empty(), 0, 0, "");
-    }
-
     static long seed(long seed, long number) {
         return RandomStream.named(seed, "schedule " + number).nextLong();
     }

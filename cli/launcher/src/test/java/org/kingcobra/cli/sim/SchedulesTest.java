@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multiset;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,7 +24,7 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
 class SchedulesTest {
-    private static final Schedules PLAIN = Schedules.of(1, 4);
+    private static final Schedules PLAIN = plain(1, 4);
 
     private static String kindOf(Scenario scenario) {
         if (scenario.deployment().reconfigures()) {
@@ -44,7 +46,7 @@ class SchedulesTest {
     @Test
     void anOptionSkipsTheWorkloadsThatWouldIgnoreIt() {
         List<String> names = LongStream.range(0, 24)
-                .mapToObj(Schedules.of(1, 7)::scenario)
+                .mapToObj(plain(1, 7)::scenario)
                 .map(Scenario::workload)
                 .filter(List.of("core", "commerce", "accidents")::contains)
                 .distinct()
@@ -112,5 +114,9 @@ class SchedulesTest {
 
         assertFalse(never.contains("APPROVAL_WITHOUT_AUTHORITY") || never.contains("NOT_THE_AUTHORITY"), never);
         assertTrue(never.contains("RESULT_TOO_LARGE") && never.contains("NOT_THE_MINT"), never);
+    }
+
+    private static Schedules plain(long seed, int replicas) {
+        return new Schedules(seed, replicas, EnumSet.allOf(FaultKind.class), Optional.empty(), 0, 0, "");
     }
 }
