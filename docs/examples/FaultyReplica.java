@@ -1,3 +1,4 @@
+import com.google.protobuf.ByteString;
 import org.kingcobra.bft.*;
 import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.sim.fault.Behavior;
@@ -5,9 +6,24 @@ import org.kingcobra.sim.live.FaultyReplicas;
 
 /** One replica of four signs false replies. The client gets the right ones, and proof. Needs simulator. */
 public class FaultyReplica {
+    /** Answers each command with its own payload. It has no state. */
+    static class Echo implements StateMachine {
+        @Override
+        public Reply apply(Ordered command) {
+            return Reply.done(command.payload());
+        }
+
+        @Override
+        public ByteString snapshot() {
+            return ByteString.EMPTY;
+        }
+
+        @Override
+        public void restore(ByteString snapshot) {}
+    }
+
     public static void main(String[] arguments) {
-        Mount echo = new Mount(1, "echo", space -> (command, context) -> Reply.done(command.payload()));
-        try (FaultyReplicas replicas = FaultyReplicas.start(4, GroupOptions.DEFAULT, echo)) {
+        try (FaultyReplicas replicas = FaultyReplicas.start(4, GroupOptions.DEFAULT, Mount.of(Echo::new))) {
             Client client = replicas.group().client(Identities.generate());
             replicas.begin(2, Behavior.FALSE_REPLIES);
             System.out.println(client.execute("hello").text()); // prints: hello

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.kingcobra.bft.Client;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /** A client without a group. A function of the service's tag and the payload answers its commands and queries. */
 public record StubClient(ClientId id, Digest groupId, BiFunction<Integer, ByteString, CompletableFuture<Reply>> answers)
-        implements Client {
+        implements UntypedClient {
     @Override
     public CompletableFuture<Reply> submit(int service, ByteString payload) {
         return answers.apply(service, payload);

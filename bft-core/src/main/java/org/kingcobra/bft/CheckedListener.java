@@ -1,5 +1,7 @@
 package org.kingcobra.bft;
 
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +43,7 @@ final class CheckedListener<E> implements Consumer<Client.TopicEvent> {
     private CompletableFuture<Reply> ask() {
         NamedRequest question =
                 new NamedRequest(TypeCheck.QUESTION + codec.name(), ByteString.EMPTY, codec.hashes(), ByteString.EMPTY);
-        return client.submitRead(NamedRequest.TAG, question.encode());
+        return untyped(client).submitRead(NamedRequest.TAG, question.encode());
     }
 
     private void requireFit(Reply reply) {

@@ -48,6 +48,8 @@ import org.kingcobra.bft.schema.RecordCodec;
  * {@code CancellationException}. If it is a {@code NotSentException}, the command will never execute.
  *
  * <p><b>Thread safety.</b> Clients of embedded and networked groups are thread-safe.
+ *
+ * <p>Only the library implements this interface. In a test, obtain a client from {@code ServiceHarness}.
  */
 @API(status = API.Status.STABLE)
 public interface Client extends AutoCloseable {
@@ -113,7 +115,7 @@ public interface Client extends AutoCloseable {
 
     /**
      * Sends a command or query, and blocks until the group answers. The group routes the request to the service that
-     * handles its type.
+     * handles its type. A query is a linearizable read, as {@link #read(ByteString)} describes.
      *
      * @param <R> the type of the answer
      * @param request the command or query
@@ -125,12 +127,7 @@ public interface Client extends AutoCloseable {
      * @throws ClientException if no answer was obtained; the subclass tells whether the request may have taken effect
      * @throws IllegalArgumentException if the request cannot be serialized
      */
-    default <R> R call(Request<R> request) {
-        ByteString payload = NamedRequest.payloadOf(request);
-        Reply reply =
-                request instanceof Query<R> ? read(NamedRequest.TAG, payload) : execute(NamedRequest.TAG, payload);
-        return NamedRequest.answer(request, reply).orThrow();
-    }
+    <R> R call(Request<R> request);
 
     /**
      * Sends a generated Protocol Buffers message as a command, and blocks until the group answers. The service
@@ -145,16 +142,17 @@ public interface Client extends AutoCloseable {
      * @throws ClientException if no answer was obtained
      * @throws IllegalArgumentException if the command or the answer class cannot be serialized
      */
-    default <R> R call(Message command, Class<R> answer) {
-        RecordCodec<R> answers = RecordCodec.of(answer);
-        Reply reply = execute(NamedRequest.TAG, NamedRequest.payloadOf(command, answers.hashes()));
-        return NamedRequest.answer(command, answers, reply).orThrow();
-    }
+    <R> R call(Message command, Class<R> answer);
 
     /**
      * Sends a command or query asynchronously. Unlike {@link #call(Request)}, this method reports a refusal in the
-     * {@link Answer} instead of throwing it. See {@link #submit(int, ByteString)} for backpressure and callback
-     * threads.
+     * {@link Answer} instead of throwing it.
+     *
+     * <p>This method normally returns immediately. It applies backpressure when the unanswered operations of this
+     * process's clients of the group fill their share of the heap: it then blocks until memory is free. That wait
+     * counts toward the timeout.
+     *
+     * <p>The future completes on one of the library's threads. Callbacks may block that thread.
      *
      * @param <R> the type of the answer
      * @param request the command or query
@@ -162,11 +160,7 @@ public interface Client extends AutoCloseable {
      * @throws ClientException if the client cannot accept the request, in which case nothing was sent
      * @throws IllegalArgumentException if the request cannot be serialized
      */
-    default <R> CompletableFuture<Answer<R>> submit(Request<R> request) {
-        ByteString payload = NamedRequest.payloadOf(request);
-        return (request instanceof Query<R> ? submitRead(NamedRequest.TAG, payload) : submit(NamedRequest.TAG, payload))
-                .thenApply(reply -> NamedRequest.answer(request, reply));
-    }
+    <R> CompletableFuture<Answer<R>> submit(Request<R> request);
 
     /**
      * Sends a command or query, and blocks until a quorum of replicas has signed the answer. Anyone can verify the
@@ -182,39 +176,7 @@ public interface Client extends AutoCloseable {
      * @throws ClientException if no answer was obtained
      * @throws IllegalArgumentException if the request cannot be serialized
      */
-    default <R> Receipt<R> receipt(Request<R> request) {
-        ByteString payload = NamedRequest.payloadOf(request);
-        Receipt<ByteString> raw = request instanceof Query<R>
-                ? readReceipt(NamedRequest.TAG, payload)
-                : receipt(NamedRequest.TAG, payload);
-        return new Receipt<>(NamedRequest.answer(request, raw.reply()), raw.reply(), raw.sequence(), raw.file());
-    }
-
-    /**
-     * Executes a serialized command and obtains a receipt. This is the untyped form of {@link #receipt(Request)}.
-     *
-     * @param service the {@linkplain Mount#tag tag} of the target service
-     * @param payload the serialized command
-     * @return the result bytes and their proof
-     * @throws ClientException if no answer or too few signatures were obtained
-     * @throws UnsupportedOperationException if this implementation does not support receipts; the library's clients do
-     */
-    default Receipt<ByteString> receipt(int service, ByteString payload) {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not collect receipts");
-    }
-
-    /**
-     * Runs a serialized query and obtains a receipt. This is the untyped form of {@link #receipt(Request)}.
-     *
-     * @param service the {@linkplain Mount#tag tag} of the target service
-     * @param query the serialized query
-     * @return the result bytes and their proof
-     * @throws ClientException if no answer or too few signatures were obtained
-     * @throws UnsupportedOperationException if this implementation does not support receipts; the library's clients do
-     */
-    default Receipt<ByteString> readReceipt(int service, ByteString query) {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not collect receipts");
-    }
+    <R> Receipt<R> receipt(Request<R> request);
 
     /**
      * Asks the current replicas to sign an old receipt, the signed proof of an answer, again. Use this method after key
@@ -309,85 +271,61 @@ public interface Client extends AutoCloseable {
     }
 
     /**
-     * Sends a serialized command asynchronously, for a service that uses its own serialization.
+     * Sends a command to a group whose only service is a {@link StateMachine}, and blocks until the group replies.
      *
-     * <p>This method normally returns immediately. It applies backpressure when the unanswered operations of this
-     * process's clients of the group fill their share of the heap: it then blocks until memory is free. That wait
-     * counts toward the timeout.
-     *
-     * <p>The future completes on one of the library's threads. Callbacks may block that thread.
-     *
-     * @param service the {@linkplain Mount#tag tag} of the target service
-     * @param payload the serialized command
-     * @return a future that completes when f+1 replicas have sent the same reply, or exceptionally with a
-     *     {@link ClientException}
-     * @throws NotSentException if no memory became free within the timeout
-     * @throws GroupStoppedException if the group has stopped; nothing was sent
-     * @throws GroupClosedException if the client or its group is closed; nothing was sent
-     */
-    CompletableFuture<Reply> submit(int service, ByteString payload);
-
-    /**
-     * Sends a serialized command, and blocks until the group replies.
-     *
-     * @param service the {@linkplain Mount#tag tag} of the target service
-     * @param payload the serialized command
+     * @param command the payload for {@link StateMachine#apply}
      * @return the reply, which may be a refusal
      * @throws IndeterminateOutcomeException if a timeout, an interrupt or {@link #close} ends the call after the
      *     command was sent; see {@link #retry(OperationId)}
      * @throws NotSentException if the call ends before the command was sent
      * @throws ClientException if no reply was obtained for another reason
      */
-    Reply execute(int service, ByteString payload);
+    Reply execute(ByteString command);
 
     /**
-     * Sends a text command to a group whose only service is a {@link StateMachine}, and blocks until the group replies.
+     * Sends a command like {@link #execute(ByteString)}, but asynchronously. See {@link #submit(Request)} for
+     * backpressure and callback threads.
+     *
+     * @param command the payload for {@link StateMachine#apply}
+     * @return a future that completes with the reply, or exceptionally with a {@link ClientException}
+     * @throws ClientException if the client cannot accept the command, in which case nothing was sent
+     */
+    CompletableFuture<Reply> submit(ByteString command);
+
+    /**
+     * Sends a text command like {@link #execute(ByteString)}.
      *
      * @param command the command, which is sent as UTF-8
      * @return the reply, which may be a refusal
-     * @throws ClientException if no reply was obtained; see {@link #execute(int, ByteString)}
+     * @throws ClientException if no reply was obtained
      */
     default Reply execute(String command) {
-        return execute(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(command));
+        return execute(ByteString.copyFromUtf8(command));
     }
 
     /**
-     * Sends a serialized query asynchronously to {@link StateMachine#read} or {@link Service#read}. The read is
-     * linearizable: it reflects every command that completed before this call. It is subject to the same backpressure
-     * as {@link #submit(int, ByteString)}.
+     * Sends a query to a group whose only service is a {@link StateMachine}, and blocks until the group replies. The
+     * read is linearizable: it reflects every command that completed before this call.
      *
      * <p>A read normally takes one round trip, without consensus or signatures. The client falls back to consensus if
      * the replicas disagree, too few respond, or the query exceeds 4 KiB. A large or slow answer does not trigger that
      * fallback. The {@code bftsmart} engine uses consensus for every read.
      *
-     * @param service the {@linkplain Mount#tag tag} of the target service
-     * @param query the serialized query
-     * @return a future that completes with the reply, or exceptionally with a {@link ClientException}
-     * @throws ClientException if the client cannot accept the query
-     */
-    CompletableFuture<Reply> submitRead(int service, ByteString query);
-
-    /**
-     * Performs a linearizable read like {@link #submitRead}, and blocks until the group replies.
-     *
-     * @param service the {@linkplain Mount#tag tag} of the target service
-     * @param query the serialized query
+     * @param query the payload for {@link StateMachine#read}
      * @return the reply, which may be a refusal
      * @throws ClientException if no reply was obtained; a failed read is always safe to repeat
      */
-    default Reply read(int service, ByteString query) {
-        return submitRead(service, query).join();
-    }
+    Reply read(ByteString query);
 
     /**
-     * Sends a text query to a group whose only service is a {@link StateMachine}, and blocks until the group replies.
+     * Sends a text query like {@link #read(ByteString)}.
      *
      * @param query the query, which is sent as UTF-8
      * @return the reply, which may be a refusal
      * @throws ClientException if no reply was obtained; a failed read is always safe to repeat
      */
     default Reply read(String query) {
-        return read(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(query));
+        return read(ByteString.copyFromUtf8(query));
     }
 
     /**
@@ -443,9 +381,7 @@ public interface Client extends AutoCloseable {
      * @throws IllegalArgumentException if the id is not that of a recent indeterminate operation of this client object
      * @throws ClientException if the client is closed or the group has stopped
      */
-    default <R> CompletableFuture<Answer<R>> retry(OperationId operation, Command<R> command) {
-        return retry(operation).thenApply(reply -> NamedRequest.answer(command, reply));
-    }
+    <R> CompletableFuture<Answer<R>> retry(OperationId operation, Command<R> command);
 
     /**
      * Subscribes to the future events of a topic, in serialized form. The client delivers an event once f+1 replicas
@@ -476,12 +412,32 @@ public interface Client extends AutoCloseable {
     /**
      * Returns the replica misbehavior that this client knows of: false answers that it received, and faulty votes that
      * replicas reported. {@link ReplicaFault#isProof()} distinguishes proof from suspicion. For the convictions (proven
-     * faults) that the group itself has recorded, see {@link FaultRecord}.
+     * faults) that the group itself has recorded, see {@link #faultRecord}.
      *
      * @return the known faults, limited to the first 100 of each kind for each replica
      */
     @API(status = API.Status.EXPERIMENTAL)
     List<ReplicaFault> faults();
+
+    /**
+     * Reads the convictions that the group has recorded. The read is linearizable.
+     *
+     * @return the record, on which at least f+1 replicas agree
+     * @throws RefusedException if the group does not serve this client
+     * @throws ClientException if no answer was obtained
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    FaultRecord faultRecord();
+
+    /**
+     * Reads the evidence of a conviction. A long reply within it has lost its result, and keeps the signed root.
+     *
+     * @param conviction one of the {@link #faultRecord}
+     * @return the evidence, as {@link ReplicaFault#evidence()} holds it; empty if the group has dropped the conviction
+     * @throws ClientException if no answer was obtained
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    ByteString evidenceOf(Conviction conviction);
 
     /**
      * Closes this client and ends its pending calls. Unsent commands fail with {@link NotSentException}, and sent

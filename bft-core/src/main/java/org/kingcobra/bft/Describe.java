@@ -35,7 +35,7 @@ public record Describe(int page) implements Query<Describe.Page> {
      *
      * @throws NotSentException if that keeps happening, as it does with the engine {@code bftsmart}
      * @throws RefusedException if the group does not permit the client
-     * @throws ClientException as {@link Client#execute(int, ByteString)} does
+     * @throws ClientException as {@link Client#call(Request)} does
      */
     public static ApiSchema ask(Client client) {
         return CallScope.current().run(() -> readPages(client));
@@ -55,7 +55,7 @@ public record Describe(int page) implements Query<Describe.Page> {
             bytes = bytes.concat(page.bytes());
             if (page.bytes().size() < PAGE_BYTES) {
                 if (Digest.of(bytes).equals(page.whole())) {
-                    return Answer.decode(bytes, RecordCodec.of(ApiSchema.class));
+                    return Answer.of(Reply.done(bytes), RecordCodec.of(ApiSchema.class)).orThrow();
                 }
                 bytes = ByteString.EMPTY; // The group has switched a version between two pages.
                 failures++;

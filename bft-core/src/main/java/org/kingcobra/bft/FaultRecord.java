@@ -65,31 +65,6 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
         convictions = List.copyOf(convictions);
     }
 
-    /**
-     * Reads the record. The read is linearizable, and at least f+1 replicas have given this answer.
-     *
-     * @throws ClientException as {@link Client#read(int, ByteString)} does
-     * @throws RefusedException if the group does not serve the client
-     */
-    public static FaultRecord read(Client client) {
-        return Answer.of(
-                        client.read(AuthorityCommands.TAG, AuthorityCommands.faultRecord()),
-                        RecordCodec.of(FaultRecord.class))
-                .orThrow();
-    }
-
-    /**
-     * Reads the evidence of a conviction, as {@link ReplicaFault#evidence()} holds it. A long reply has lost its result
-     * and keeps the signed root. The result is empty if the group has dropped the conviction.
-     *
-     * @throws ClientException as {@link Client#read(int, ByteString)} does
-     */
-    public static ByteString readEvidence(Client client, Conviction conviction) {
-        return client.read(AuthorityCommands.TAG, AuthorityCommands.evidenceOf(conviction.number()))
-                .orThrow()
-                .result();
-    }
-
     /** The key that a conviction is against, with its party, and whether it had retired when this record was read. */
     public ReplicaKey accused(Conviction conviction) {
         boolean isRetired = replicas.stream().noneMatch(each -> each.key.equals(conviction.key()));

@@ -28,7 +28,7 @@ import org.kingcobra.bft.state.StateSpace;
  * @param tag the number by which serialized commands address the service; at least {@link #FIRST_TAG}, and unique in
  *     the group
  * @param name the lower-case name of the service; unique in the group, and included in the hash of the state
- * @param factory creates the service, with its collections in the given state space
+ * @param factory the library's means of creating the service
  * @param configuration the serialized settings from which a tool can recreate the service; may be empty. The group
  *     records their hash, so they can never change
  * @param oldestVersion the oldest service version that this code supports; at least {@link #FIRST_VERSION}
@@ -39,7 +39,7 @@ import org.kingcobra.bft.state.StateSpace;
 public record Mount(
         int tag,
         String name,
-        @API(status = API.Status.EXPERIMENTAL) Function<StateSpace, Service> factory,
+        @API(status = API.Status.INTERNAL) Factory factory,
         ByteString configuration,
         int oldestVersion,
         int newestVersion,
@@ -53,12 +53,24 @@ public record Mount(
     /** The default version of a service. */
     public static final int FIRST_VERSION = 1;
 
+    /** Creates the instances of a service. Only the library implements and calls it. */
+    @API(status = API.Status.INTERNAL)
+    public interface Factory {}
+
     /**
-     * Creates a mount for an implementation of the low-level {@link Service} interface.
+     * The factory of a mount from {@link #of}.
+     *
+     * @param machines creates a new state machine on each call
+     */
+    @API(status = API.Status.INTERNAL)
+    public record StateMachineFactory(Supplier<? extends StateMachine> machines) implements Factory {}
+
+    /**
+     * Creates a mount. Applications call {@code Services.mount} or {@link #of} instead.
      *
      * @param tag the number by which serialized commands address the service
      * @param name the lower-case name of the service
-     * @param factory creates the service, with its collections in the given state space
+     * @param factory the library's means of creating the service
      * @param configuration the serialized settings from which a tool can recreate the service
      * @param oldestVersion the oldest service version that this code supports
      * @param newestVersion the newest service version that this code supports
@@ -66,10 +78,10 @@ public record Mount(
      * @throws IllegalArgumentException if the tag is reserved, the name does not match {@code [a-z][a-z0-9-]*}, or the
      *     version range is invalid
      */
-    @API(status = API.Status.EXPERIMENTAL)
+    @API(status = API.Status.INTERNAL)
     public Mount {
         checkArgument(tag >= FIRST_TAG, "expected a tag of at least %s for %s, got %s", FIRST_TAG, name, tag);
-        checkArgument(tag < NamedRequest.TAG - 1, "expected another tag for %s: the two highest are reserved", name);
+        checkArgument(tag < Integer.MAX_VALUE - 1, "expected another tag for %s: the two highest are reserved", name);
         checkArgument(name.matches("[a-z][a-z0-9-]*"), "expected a lower-case name, got '%s'", name);
         checkArgument(
                 oldestVersion >= FIRST_VERSION && newestVersion >= oldestVersion,
@@ -81,41 +93,11 @@ public record Mount(
     }
 
     /**
-     * Creates a mount for version 1 of a low-level service.
-     *
-     * @param tag the number by which serialized commands address the service; at least {@link #FIRST_TAG}, and unique
-     *     in the group
-     * @param name the lower-case name of the service; unique in the group, and included in the hash of the state
-     * @param factory creates the service, with its collections in the given state space
-     * @param configuration the serialized settings from which a tool can recreate the service; may be empty. The group
-     *     records their hash, so they can never change
-     * @throws IllegalArgumentException if the tag is reserved or the name is invalid
-     */
-    @API(status = API.Status.EXPERIMENTAL)
-    public Mount(int tag, String name, Function<StateSpace, Service> factory, ByteString configuration) {
-        this(tag, name, factory, configuration, FIRST_VERSION, FIRST_VERSION, List.of());
-    }
-
-    /**
-     * Creates a mount for version 1 of a low-level service that has no configuration.
-     *
-     * @param tag the number by which serialized commands address the service; at least {@link #FIRST_TAG}, and unique
-     *     in the group
-     * @param name the lower-case name of the service; unique in the group, and included in the hash of the state
-     * @param factory creates the service, with its collections in the given state space
-     * @throws IllegalArgumentException if the tag is reserved or the name is invalid
-     */
-    @API(status = API.Status.EXPERIMENTAL)
-    public Mount(int tag, String name, Function<StateSpace, Service> factory) {
-        this(tag, name, factory, ByteString.EMPTY);
-    }
-
-    /**
      * Declares the range of service versions that this code supports, for a rolling upgrade.
      *
      * <p>Once all voting replicas support a newer version of the service, they all switch to it at the same batch.
      * Until then, the code must behave exactly like the active version, which {@link StateMachine#setVersion} or
-     * {@link StateSpace#version()} reports. See docs/how-to/upgrade.md.
+     * {@code Definition.since} reports. See docs/how-to/upgrade.md.
      *
      * @param oldest the oldest supported version, inclusive
      * @param newest the newest supported version, inclusive
@@ -161,69 +143,8 @@ public record Mount(
      * @return a mount with the tag {@link #STATE_MACHINE_TAG}
      */
     public static Mount of(Supplier<? extends StateMachine> factory) {
-        return new Mount(STATE_MACHINE_TAG, "state-machine", space -> new StateMachineService(factory.get(), space));
-    }
-
-    /**
-     * Detects misspelled settings by checking that some service reads each one. Names without a dot belong to the
-     * built-in services, such as the ledger, and are not checked.
-     *
-     * @param mounts the group's services
-     * @param settings the values, by setting name
-     * @throws IllegalArgumentException if a setting is not read by any service
-     */
-    @API(status = API.Status.INTERNAL)
-    public static void checkSettings(List<Mount> mounts, Map<String, String> settings) {
-        Set<String> unread = new TreeSet<>(Sets.filter(settings.keySet(), name -> name.contains(".")));
-        if (!unread.isEmpty()) {
-            for (Mount mount : mounts) {
-                Service service = mount.factory.apply(new StateSpace(mount.name, new Journal()));
-                unread.removeAll(service.settingsRead());
-            }
-        }
-        checkArgument(
-                unread.isEmpty(),
-                "no service reads the setting %s: correct the name where you set it, such as in kingcobra init --set, or mount its service with --service or Services.mount(factory, settings)",
-                String.join(", ", unread));
-    }
-
-    /** Adapts a state machine to a service. Its whole state is one collection. */
-    private static final class StateMachineService implements Service, ServiceAdapter {
-        private final StateMachine machine;
-        private final StateSpace space;
-        private int version;
-
-        StateMachineService(StateMachine machine, StateSpace space) {
-            this.machine = machine;
-            this.space = space;
-            space.whole(
-                    "state", () -> machine().snapshot(), snapshot -> machine().restore(snapshot));
-        }
-
-        @Override
-        public Object implementation() {
-            return machine;
-        }
-
-        private StateMachine machine() {
-            if (version != space.version()) {
-                version = space.version();
-                machine.setVersion(version);
-            }
-            return machine;
-        }
-
-        @Override
-        public Reply apply(Ordered command, Context context) {
-            Reply reply = machine().apply(command);
-            boolean fits = !reply.effective() || reply.result().size() <= Limits.RESULT_BYTES_MAX;
-            // The changes of a state machine remain, even if its result is too large to send.
-            return fits ? reply : Reply.ended(CoreStatus.RESULT_TOO_LARGE, ByteString.EMPTY);
-        }
-
-        @Override
-        public Reply read(ByteString query) {
-            return machine().read(query);
-        }
+        Factory machines = new StateMachineFactory(factory);
+        return new Mount(
+                STATE_MACHINE_TAG, "state-machine", machines, ByteString.EMPTY, FIRST_VERSION, FIRST_VERSION, List.of());
     }
 }

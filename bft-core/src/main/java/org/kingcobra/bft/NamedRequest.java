@@ -56,7 +56,8 @@ public record NamedRequest(String name, ByteString body, ByteString requestHashe
                 request instanceof Request<?> ? answerCodec(request.getClass()).hashes() : ByteString.EMPTY);
     }
 
-    static ByteString payloadOf(Object request, ByteString answerHashes) {
+    /** As {@link #payloadOf(Object)}, with the hashes of the answer type that the sender expects. */
+    public static ByteString payloadOf(Object request, ByteString answerHashes) {
         RecordCodec<Object> codec = RecordCodec.ofValue(request);
         return new NamedRequest(codec.name(), codec.encode(request), codec.hashes(), answerHashes).encode();
     }
@@ -104,7 +105,8 @@ public record NamedRequest(String name, ByteString body, ByteString requestHashe
         return answer(request, (RecordCodec<R>) answerCodec(request.getClass()), reply);
     }
 
-    static <R> Answer<R> answer(Object request, RecordCodec<R> answers, Reply reply) {
+    /** As {@link #answer(Request, Reply)}, for a request whose class does not name its answer type. */
+    public static <R> Answer<R> answer(Object request, RecordCodec<R> answers, Reply reply) {
         if (!reply.is(CoreStatus.TYPES_DIFFER)) {
             return Answer.of(reply, answers);
         }

@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 
 /**
  * A request that reads the replicated state without changing it. Queries are linearizable: they reflect every command
- * that completed before the call. They normally skip consensus (see {@link Client#submitRead}). Implement this marker
+ * that completed before the call. They normally skip consensus (see {@link Client#read(com.google.protobuf.ByteString)}). Implement this marker
  * interface with an immutable, and therefore thread-safe, record:
  *
  * <pre>{@code

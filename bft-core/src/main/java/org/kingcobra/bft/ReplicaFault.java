@@ -15,15 +15,13 @@ import org.kingcobra.bft.membership.ReplicaKey;
  *     check either against the group's configurations. It is empty if the replica has signed nothing
  * @param contradictedBy the encoded {@code SignedReply} messages of at least f+1 other replicas; empty if the kind
  *     needs none
- * @param accepted the reply on which f+1 replicas agreed, if there is one
  */
 public record ReplicaFault(
         Kind kind,
         ReplicaKey accused,
         Optional<OperationId> operation,
         ByteString evidence,
-        List<ByteString> contradictedBy,
-        Optional<Reply> accepted) {
+        List<ByteString> contradictedBy) {
     /** The kinds of faults. They differ in how much they prove to a third party. */
     public enum Kind {
         /**
@@ -72,7 +70,7 @@ public record ReplicaFault(
 
     /** An answer that is wrong by itself. */
     public ReplicaFault(Kind kind, ReplicaKey accused, ByteString evidence) {
-        this(kind, accused, Optional.empty(), evidence, List.of(), Optional.empty());
+        this(kind, accused, Optional.empty(), evidence, List.of());
     }
 
     /** The id of the {@link #accused}. If its key is retired, another replica may have that id now. */

@@ -115,16 +115,6 @@ public interface ReplicaGroup extends AutoCloseable {
     <S, R> R inspect(int replica, Class<S> type, Function<S, R> view);
 
     /**
-     * Captures the state of one replica as a set of pages. For data stored in separate files on disk, the snapshot
-     * contains only the Merkle root hashes.
-     *
-     * @param replica the replica id, starting at 0
-     * @return the replica's state
-     */
-    @API(status = API.Status.EXPERIMENTAL)
-    StateImage snapshot(int replica);
-
-    /**
      * Registers a listener that is notified whenever a replica stops. The listener is also notified of replicas that
      * stopped before this call.
      *

@@ -76,14 +76,6 @@ public interface ReplicaServer extends AutoCloseable {
     <R> R readLocal(Query<R> query, Duration timeout);
 
     /**
-     * Captures the replica's state between two batches of commands.
-     *
-     * @return the state, in the form described at {@link ReplicaGroup#snapshot}
-     */
-    @API(status = API.Status.EXPERIMENTAL)
-    StateImage snapshot();
-
-    /**
      * Renews the replica's TLS certificate immediately, and replaces its connections without interruption. Calling this
      * method is optional, because the replica also renews its certificate automatically.
      */

@@ -125,7 +125,15 @@ public final class Replicas {
         return load(Networking.class);
     }
 
-    static <T> T load(Class<T> service) {
+    /**
+     * Finds the library's implementation of one of its internal provider interfaces.
+     *
+     * @param <T> the type of the provider
+     * @param service the provider's interface
+     * @return a new instance of the implementation
+     */
+    @API(status = API.Status.INTERNAL)
+    public static <T> T load(Class<T> service) {
         return ServiceLoader.load(service, Replicas.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(() -> new GroupStartException(

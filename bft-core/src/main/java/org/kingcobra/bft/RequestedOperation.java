@@ -4,14 +4,11 @@ import com.google.protobuf.ByteString;
 import org.apiguardian.api.API;
 
 /**
- * A serialized request together with its target service, as passed to {@link Client#submit(int, ByteString)}. In a
- * simulation test, a generator returns one to call a service that uses its own serialization. Instances are immutable
- * and thread-safe.
+ * A serialized request together with its target service. Instances are immutable and thread-safe.
  *
  * @param service the tag of the service's {@link Mount}, or {@link NamedRequest#TAG} for a typed request
  * @param payload the serialized request
  */
-@API(status = API.Status.STABLE)
 public record RequestedOperation(int service, ByteString payload) {
     /**
      * Serializes a typed request.

@@ -11,12 +11,12 @@ import java.util.Set;
  * <p>The rules of {@link StateMachine} apply, with one difference: a command that is refused or throws leaves no trace
  * in any space. Keep no state in a field, or in a mutable value within a collection, because that cannot be undone.
  *
- * <p>This interface is <b>low-level</b>, for a hot path that was measured. Write a typed service on a
- * {@code Definition}, or a {@link StateMachine} for existing code.
+ * <p>The executor calls every service through this interface. Applications write a typed service on a
+ * {@code Definition}, or a {@link StateMachine}, and the library adapts both to it.
  */
 public interface Service {
     /**
-     * Answers {@link Client#read} from the current state. It must answer every query, and changes to its space are
+     * Answers a serialized query from the current state. It must answer every query, and changes to its space are
      * undone. It knows neither the client nor the time. By default a service refuses reads.
      */
     default Reply read(ByteString query) {

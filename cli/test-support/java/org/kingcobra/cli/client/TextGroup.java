@@ -21,6 +21,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -45,7 +46,7 @@ final class TextGroup implements AutoCloseable {
         Genesis genesis = new Genesis(
                 Digest.ZERO.bytes(), replicas.stream().map(Identity::id).toList());
         List<Mount> mounts = new ArrayList<>(StandardServices.mounts(StandardServices.settings(names.keys())));
-        mounts.add(new Mount(Mount.STATE_MACHINE_TAG, "counter", space -> {
+        mounts.add(Mounts.of(Mount.STATE_MACHINE_TAG, "counter", space -> {
             ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
             return (command, context) -> {
                 count.set(count.get() + 1);

@@ -3,6 +3,7 @@ package org.kingcobra.mac;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 import static org.kingcobra.mac.Cast.spend;
 import static org.kingcobra.mac.Cast.transfer;
 
@@ -76,8 +77,8 @@ class MoneyOfPartiesTest {
         ByteString approval = AuthorityCommands.request(NamedRequest.payloadOf(command))
                 .withId("decision-" + group.sequence())
                 .in(new GroupAuthority(bolt).configuration().number());
-        group.client("acme").execute(AuthorityCommands.TAG, approval);
-        return bolt.execute(AuthorityCommands.TAG, approval);
+        untyped(group.client("acme")).execute(AuthorityCommands.TAG, approval);
+        return untyped(bolt).execute(AuthorityCommands.TAG, approval);
     }
 
     private static void assertRefused(Enum<?> expected, Client sender, Command<?> command) {
@@ -224,7 +225,7 @@ class MoneyOfPartiesTest {
 
         assertRefused(LedgerStatus.NOT_THE_MINT, old, mint);
         assertTrue(new MacClient(old).balance(CLERK.id()).join().is(CoreStatus.NOT_A_READER));
-        new GroupAuthority(owned.client(heir)).proposeRequest(NamedRequest.payloadOf(mint));
+        new GroupAuthority(owned.client(heir)).proposeRequest(mint);
         assertEquals(
                 20, new MacClient(owned.client(heir)).balance(CLERK.id()).join().orThrow());
     }

@@ -1,5 +1,7 @@
 package org.kingcobra.bench.compare;
 
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bench.load.internal.LoadFailedException;
@@ -10,13 +12,14 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Mounts;
 
 /** Returns each command unchanged, and has no state. */
 public final class EchoService implements Service {
     private static final int TAG = 1;
 
     public static Mount mount() {
-        return new Mount(TAG, "echo", space -> new EchoService());
+        return Mounts.of(TAG, "echo", space -> new EchoService());
     }
 
     @Override
@@ -27,14 +30,14 @@ public final class EchoService implements Service {
     /** One client's operation, which waits for the echo. */
     public static Runnable calling(Client client, int payloadBytes) {
         ByteString payload = ByteString.copyFrom(new byte[payloadBytes]);
-        return () -> expectEcho(client.execute(TAG, payload), payload);
+        return () -> expectEcho(untyped(client).execute(TAG, payload), payload);
     }
 
     /** The operations of clients that do not wait. */
     public static Pipeline.Target sending(List<Client> clients, int payloadBytes) {
         ByteString payload = ByteString.copyFrom(new byte[payloadBytes]);
         return (client, receipt) -> {
-            var unused = clients.get(client)
+            var unused = untyped(clients.get(client))
                     .submit(TAG, payload)
                     .thenAccept(reply -> expectEcho(reply, payload))
                     .whenComplete((done, failure) -> {

@@ -1,5 +1,7 @@
 package org.kingcobra.bench.compare;
 
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -121,7 +123,7 @@ final class KingCobraGroup implements MeasuredGroup {
                 .toList();
         return new Pipeline(new Pipeline.Shape(count, IN_FLIGHT), (client, receipt) -> {
             var unused = clients.get(client)
-                    .submit(Mount.STATE_MACHINE_TAG, ByteString.copyFrom(ValueTable.randomValue()))
+                    .submit(ByteString.copyFrom(ValueTable.randomValue()))
                     .whenComplete((reply, failure) -> {
                         if (failure == null && reply.isDone()) {
                             receipt.answered();

@@ -1,5 +1,7 @@
 package org.kingcobra.bench.compare;
 
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Function;
@@ -30,7 +32,7 @@ public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> ope
         return new MeasuredService(
                 List.of(Mount.of(TableMachine::new)),
                 client ->
-                        ValueTable.putting(value -> client.execute(Mount.STATE_MACHINE_TAG, ByteString.copyFrom(value))
+                        ValueTable.putting(value -> client.execute(ByteString.copyFrom(value))
                                 .orThrow()
                                 .result()
                                 .toByteArray()));

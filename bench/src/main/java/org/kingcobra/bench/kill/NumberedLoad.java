@@ -1,5 +1,7 @@
 package org.kingcobra.bench.kill;
 
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
@@ -10,6 +12,7 @@ import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 
@@ -30,7 +33,7 @@ public final class NumberedLoad implements Pipeline.Target {
 
     /** An empty command changes nothing and returns the total. */
     public static Mount mount() {
-        return new Mount(TAG, "sum", space -> {
+        return Mounts.of(TAG, "sum", space -> {
             ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
             ReplicatedCell<Long> sum = space.cell("sum", Codec.LONG, 0L);
             return (command, context) -> {
@@ -51,7 +54,7 @@ public final class NumberedLoad implements Pipeline.Target {
     @Override
     public void send(int client, Pipeline.Receipt receipt) {
         long number = ThreadLocalRandom.current().nextLong();
-        var unused = clients.get(client).submit(TAG, bytes(number)).whenComplete((reply, failure) -> {
+        var unused = untyped(clients.get(client)).submit(TAG, bytes(number)).whenComplete((reply, failure) -> {
             if (failure != null || !reply.isDone()) {
                 receipt.failed("an operation failed: " + (failure == null ? reply : failure));
             } else {
@@ -69,7 +72,7 @@ public final class NumberedLoad implements Pipeline.Target {
     /** The total according to the group's state. */
     public Total executed() {
         ByteBuffer total =
-                clients.get(0).execute(TAG, ByteString.EMPTY).orThrow().result().asReadOnlyByteBuffer();
+                untyped(clients.get(0)).execute(TAG, ByteString.EMPTY).orThrow().result().asReadOnlyByteBuffer();
         return new Total(total.getLong(), total.getLong());
     }
 }

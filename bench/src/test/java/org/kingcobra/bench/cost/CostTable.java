@@ -130,7 +130,7 @@ public final class CostTable {
 
     /** The state of the services alone, because the client table has a limit of its own. */
     private static long stateBytes(ServiceHarness replica) {
-        return replica.snapshot().byCollection().entrySet().stream()
+        return replica.unwrap(BatchExecutor.class).snapshot().byCollection().entrySet().stream()
                 .filter(collection -> !collection.getKey().startsWith("host/"))
                 .flatMap(collection -> collection.getValue().stream())
                 .mapToLong(page -> page.bytes().size())

@@ -18,6 +18,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.internal.typed.MountChecks;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.GroupSize;
@@ -158,7 +159,7 @@ final class EmbeddedConfiguration {
         int replicas = Optional.ofNullable(properties.embedded().replicas()).orElse(parties == 0 ? 4 : parties);
         ReplicaGroup group =
                 SetupException.checked("the Mount beans and the properties under kingcobra.embedded", () -> {
-                    Mount.checkSettings(List.of(mounts), properties.embedded().settings());
+                    MountChecks.checkSettings(List.of(mounts), properties.embedded().settings());
                     return Replicas.embedded(replicas, options, mounts);
                 });
         options.folder()

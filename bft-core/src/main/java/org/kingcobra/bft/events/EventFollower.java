@@ -3,6 +3,7 @@ package org.kingcobra.bft.events;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
@@ -417,7 +418,7 @@ public final class EventFollower<E> implements AutoCloseable {
             if (reading == null) {
                 ByteString body = RecordCodec.of(ReadEvents.class).encode(query);
                 readingSinceNanos = nanoTime();
-                reading = client.submitRead(
+                reading = untyped(client).submitRead(
                         NamedRequest.TAG, new NamedRequest(ReadEvents.nameFor(service), body).encode());
             }
             Reply reply = reading.get(deadlineNanos - nanoTime(), TimeUnit.NANOSECONDS);

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.idempotency;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
@@ -73,7 +74,7 @@ public final class RequestIds {
 
     /**
      * Executes a serialized command at most once for a request id, and waits for the reply. This is the idempotent form
-     * of {@link Client#execute(int, ByteString)}.
+     * of {@link Client#execute(ByteString)}.
      *
      * @param client signs and sends the command; each signing key has its own ids
      * @param id the request id, such as an order number: 1 to 128 printable ASCII characters without spaces
@@ -180,7 +181,7 @@ public final class RequestIds {
     private static Reply executeUntilKnown(Client client, ByteString payload) {
         CallScope scope = CallScope.current();
         try {
-            return client.execute(NamedRequest.TAG, payload);
+            return untyped(client).execute(NamedRequest.TAG, payload);
         } catch (ResultForgottenException forgotten) {
             try {
                 return scope.run(() -> executeUntilKnown(client, payload));
@@ -192,7 +193,7 @@ public final class RequestIds {
 
     private static CompletableFuture<Reply> submitUntilKnown(Client client, ByteString payload) {
         CallScope scope = CallScope.current();
-        return client.submit(NamedRequest.TAG, payload).exceptionallyCompose(failure -> {
+        return untyped(client).submit(NamedRequest.TAG, payload).exceptionallyCompose(failure -> {
             if (!(Throwables.getRootCause(failure) instanceof ResultForgottenException forgotten)) {
                 return CompletableFuture.failedFuture(failure);
             }

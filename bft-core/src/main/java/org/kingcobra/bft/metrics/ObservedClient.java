@@ -135,7 +135,7 @@ final class ObservedClient extends InterceptingClient {
     /** A refusal is a regular answer, so it does not mark the span as an error. */
     private static void setOutcome(Observation observation, @Nullable Reply reply, @Nullable Throwable failure) {
         if (reply != null) {
-            RequestOutcome outcome = RequestOutcome.of(reply);
+            RequestOutcome outcome = reply.outcome();
             observation
                     .lowCardinalityKeyValue("outcome", Ascii.toLowerCase(outcome.name()))
                     .highCardinalityKeyValue("reply.status", reply.statusName());

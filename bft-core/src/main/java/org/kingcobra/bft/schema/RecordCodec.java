@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.util.Lazy;
@@ -279,12 +280,12 @@ public final class RecordCodec<T> implements Codec<T> {
      *     the bytes and the {@link #fingerprint}. Its cause has the reason, whose wording may differ between releases
      */
     public T decodeRequest(ByteString bytes, int version) throws MalformedStateException {
-        return decodeRequest(bytes, version, new WorkMeter());
+        return decodeRequest(bytes, version, steps -> {});
     }
 
-    /** As {@link #decodeRequest(ByteString, int)}, and counts the work of sorting sets and maps, also if it then fails. */
+    /** As {@link #decodeRequest(ByteString, int)}, and reports the steps of sorting sets and maps, also if it then fails. */
     @SuppressWarnings({"unchecked", "IllegalCatch"}) // A constructor that others wrote may throw anything.
-    public T decodeRequest(ByteString bytes, int version, WorkMeter work) throws MalformedStateException {
+    public T decodeRequest(ByteString bytes, int version, LongConsumer work) throws MalformedStateException {
         ValueReader reader = ValueReader.ofRequest(bytes, version);
         try {
             return (T) reader.whole(shape, bytes.size());
@@ -292,7 +293,7 @@ public final class RecordCodec<T> implements Codec<T> {
             Invariants.stopUnlessCommon(e);
             throw new MalformedStateException(reader.failure(), e);
         } finally {
-            work.count(reader.sortingSteps());
+            work.accept(reader.sortingSteps());
         }
     }
 

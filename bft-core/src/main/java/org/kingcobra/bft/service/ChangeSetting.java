@@ -1,5 +1,7 @@
 package org.kingcobra.bft.service;
 
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -66,7 +68,7 @@ public record ChangeSetting(String name, String value) {
                 .filter(entry -> entry.name().equals(entry.service() + QUERY)
                         && entry.answerHashes()
                                 .equals(RecordCodec.of(Settings.class).hashes()))
-                .map(entry -> client.read(NamedRequest.TAG, NamedRequest.payloadFor(entry, ByteString.EMPTY)))
+                .map(entry -> untyped(client).read(NamedRequest.TAG, NamedRequest.payloadFor(entry, ByteString.EMPTY)))
                 .flatMap(reply -> Answer.of(reply, RecordCodec.of(Settings.class)).orThrow().settings().stream())
                 .toList();
     }

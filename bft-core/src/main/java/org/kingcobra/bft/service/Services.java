@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.typed.ConfiguredFactory;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.MountChecks;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -134,22 +135,9 @@ public final class Services {
     }
 
     private static Mount mount(int tag, String name, Function<Definition, ?> factory, Map<String, String> settings) {
-        return new Mount(
+        return Mounts.of(
                         tag, name, new ConfiguredFactory(space -> new TypedService(space, factory, settings), settings))
                 .withVersions(Mount.FIRST_VERSION, dryRun(factory, settings).newestVersion());
-    }
-
-    /**
-     * Instantiates a service directly, for tools that run it without a group.
-     *
-     * @param space the storage in which the service creates its maps and cells
-     * @param factory creates a new instance of the service on each call; typically a constructor reference, such as
-     *     {@code Tickets::new}
-     * @return the new instance, behind the low-level interface that a replica calls
-     */
-    @API(status = API.Status.EXPERIMENTAL)
-    public static Service define(StateSpace space, Function<Definition, ?> factory) {
-        return new TypedService(space, factory, ImmutableMap.of());
     }
 
     /**
@@ -160,7 +148,7 @@ public final class Services {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public static List<Declaration> declarations(Mount mount) {
-        return mount.factory().apply(new StateSpace(mount.name(), new Journal())) instanceof TypedService typed
+        return Mounts.instantiate(mount) instanceof TypedService typed
                 ? typed.declarations()
                 : List.of();
     }
@@ -176,7 +164,7 @@ public final class Services {
     public static ApiSchema schema(List<Mount> mounts, int version) {
         ApiSchema.Builder schema = new ApiSchema.Builder();
         for (Mount mount : mounts) {
-            if (mount.factory().apply(new StateSpace(mount.name(), new Journal())) instanceof TypedService typed) {
+            if (Mounts.instantiate(mount) instanceof TypedService typed) {
                 typed.describe(schema, mount.name(), version);
             }
         }
@@ -193,7 +181,7 @@ public final class Services {
      *     handle the same request, or no service handles a {@linkplain Definition#requires required} request
      */
     public static void check(List<Mount> mounts, Map<String, String> settings) {
-        Mount.checkSettings(mounts, settings);
+        MountChecks.checkSettings(mounts, settings);
         MountChecks.checkRequests(MountChecks.dryRun(mounts));
     }
 
@@ -233,44 +221,8 @@ public final class Services {
      * @return the class, such as {@code Tickets.class} for {@code Services.mount(Tickets::new)}
      */
     public static Class<?> implementationClass(Mount mount) {
-        Service service = mount.factory().apply(new StateSpace(mount.name(), new Journal()));
+        Service service = Mounts.instantiate(mount);
         return (service instanceof Dispatcher typed ? typed.implementation() : service).getClass();
-    }
-
-    /**
-     * Lists the entire state of a typed service. Call it between commands, and consume the stream before the next
-     * command, because the stream reads the state lazily.
-     *
-     * @param service a running instance, for example from {@link #define}
-     * @return the contents of the maps and cells, followed by the timers; empty if the service is not typed
-     */
-    @API(status = API.Status.INTERNAL)
-    public static Stream<StateEntry> entries(Service service) {
-        return service instanceof TypedService typed
-                ? Stream.concat(typed.state().entries(), typed.timers().entries())
-                : Stream.empty();
-    }
-
-    /**
-     * Lists the pending timers of a typed service. Call it between commands.
-     *
-     * @param service a running instance, for example from {@link #define}
-     * @return the timers in the order of their due times; empty if the service is not typed
-     */
-    @API(status = API.Status.INTERNAL)
-    public static List<StateEntry> timers(Service service) {
-        return service instanceof TypedService typed ? typed.timers().entries().toList() : List.of();
-    }
-
-    /**
-     * Lists the listeners and timers of a typed service that have never run to their end in this instance.
-     *
-     * @param service a running instance, for example from {@link #define}
-     * @return descriptions such as {@code the timer Expiry}; empty if the service is not typed
-     */
-    @API(status = API.Status.INTERNAL)
-    public static List<String> idleHandlers(Service service) {
-        return service instanceof TypedService typed ? typed.idleHandlers() : List.of();
     }
 
     private static TypedService dryRun(Function<Definition, ?> factory, Map<String, String> settings) {

@@ -1,8 +1,8 @@
 /**
- * Low-level collections for replicated state, with rollback, incremental hashing and snapshots.
+ * Collections for replicated state, with rollback, incremental hashing and snapshots.
  *
- * <p>Most applications should use {@link org.kingcobra.bft.service}, which is built on this package. If you implement
- * {@link org.kingcobra.bft.Service} directly, start with {@link StateSpace}. It creates collections such as
+ * <p>Applications use {@code org.kingcobra.bft.service}, which is built on this package. Inside the library, start
+ * with {@link StateSpace}. It creates collections such as
  * {@link ReplicatedMap} and {@link ReplicatedCell}. A service must keep all its state in these collections.
  *
  * <p>A {@link Journal} records every change, so that a refused command can be rolled back. The state is divided into

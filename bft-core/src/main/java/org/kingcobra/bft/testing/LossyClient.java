@@ -2,6 +2,7 @@ package org.kingcobra.bft.testing;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
@@ -35,6 +36,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.runtime.UserClient;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.internal.util.CallFuture;
 import org.kingcobra.bft.internal.util.VirtualTime;
 import org.kingcobra.bft.model.ClientId;
@@ -49,7 +51,7 @@ import org.kingcobra.bft.model.Limits;
  * <p>A real client resends until its timeout, so a caller never notices a single lost message. This class therefore models a call or
  * a retry as one trip. The first trip that arrives executes the operation, and every later one gets the same reply.
  */
-final class LossyClient implements Client, VirtualTime {
+final class LossyClient implements UntypedClient, VirtualTime {
     /** It ends an endless loop. It is below {@link Limits#WINDOW_OPERATIONS}, so every operation stays open for a retry. */
     private static final int REQUESTS_MAX = 10_000;
 
@@ -418,7 +420,7 @@ final class LossyClient implements Client, VirtualTime {
 
         private Reply run() {
             if (mode == Mode.READ) {
-                return direct.read(operation.service(), operation.payload());
+                return untyped(direct).read(operation.service(), operation.payload());
             }
             // While the first caller waits, a real client signs again if its envelope has missed the deadline.
             ByteString envelope = signer.at(hasTimedOut || isClosed ? sentAtMicros : harness.agreedTimeMicros())

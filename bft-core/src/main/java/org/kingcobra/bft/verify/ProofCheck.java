@@ -128,7 +128,8 @@ final class ProofCheck {
         Proven.Answered claim = unwrapped(new Proven.Answered(
                 user.map(UserRequest::id).orElse(envelope.operationId(0)),
                 Optional.of(Leaf.parseFrom(entry.leaf()).getReply().getParty()).filter(party -> !party.isEmpty()),
-                query.orElse(asked),
+                query.orElse(asked).service(),
+                query.orElse(asked).payload(),
                 query.isPresent(),
                 reply,
                 entry.sequence(),
@@ -141,9 +142,7 @@ final class ProofCheck {
 
     /** The command within a request id, with its outcome. The group gives an outcome only to the command that produced it. */
     private static Proven.Answered unwrapped(Proven.Answered outer) {
-        Optional<ExecuteOnce> once = outer.isQuery() || outer.request().service() != NamedRequest.TAG
-                ? Optional.empty()
-                : NamedRequest.decode(outer.request().payload(), ExecuteOnce.class);
+        Optional<ExecuteOnce> once = outer.isQuery() ? Optional.empty() : outer.request(ExecuteOnce.class);
         Optional<Outcome> outcome = outer.reply().isDone()
                 ? once.flatMap(unused ->
                         RecordCodec.of(Outcome.class).tryDecode(outer.reply().result()))
@@ -154,7 +153,8 @@ final class ProofCheck {
         return new Proven.Answered(
                 outer.operation(),
                 outer.party(),
-                new RequestedOperation(once.get().service(), once.get().payload()),
+                once.get().service(),
+                once.get().payload(),
                 /* isQuery= */ false,
                 outcome.get().reply(),
                 outer.sequence(),

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.verify;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
@@ -105,10 +106,10 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
         boolean isInherited =
                 chain.lastWith(conviction.key()).isEmpty(); // Its evidence names the group before a recovery.
         if (isInherited || conviction.offence() == ReplicaFault.Kind.CONTRADICTS_ITS_BATCH) {
-            return client.readReceipt(AuthorityCommands.TAG, AuthorityCommands.faultRecord())
+            return untyped(client).readReceipt(AuthorityCommands.TAG, AuthorityCommands.faultRecord())
                     .file();
         }
-        ByteString evidence = FaultRecord.readEvidence(client, conviction);
+        ByteString evidence = client.evidenceOf(conviction);
         return of(
                         new ReplicaFault(
                                 conviction.offence(),

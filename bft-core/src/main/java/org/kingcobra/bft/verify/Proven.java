@@ -1,8 +1,10 @@
 package org.kingcobra.bft.verify;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
@@ -46,7 +48,8 @@ public sealed interface Proven {
      * and the reply are those of the command itself.
      * @param operation has the key that signed. It is the client's id only if it is that client's first key
      * @param party the caller's in the signed batch; empty if it had none
-     * @param request for a typed service its tag is {@code NamedRequest.TAG}, and {@code NamedRequest.decode} reads it
+     * @param service the tag of the service, or {@link Integer#MAX_VALUE} for any typed request
+     * @param payload the serialized request; {@link #request} decodes a typed one
      * @param isQuery whether the request was a read, which changed nothing
      * @param sequence the batch that the quorum has signed
      * @param agreedTimeMicros when the group first gave the reply, in microseconds since the epoch; 0 before it knew the time
@@ -55,7 +58,8 @@ public sealed interface Proven {
     record Answered(
             OperationId operation,
             Optional<String> party,
-            RequestedOperation request,
+            int service,
+            ByteString payload,
             boolean isQuery,
             Reply reply,
             long sequence,
@@ -64,10 +68,14 @@ public sealed interface Proven {
             Digest historyId,
             Signers signers)
             implements Proven {
+        /** The typed request, if it is a valid one of this class. */
+        public <T> Optional<T> request(Class<T> type) {
+            return service == NamedRequest.TAG ? NamedRequest.decode(payload, type) : Optional.empty();
+        }
+
         /** The group's record of convictions, if the request has asked for that. */
         public Optional<FaultRecord> faultRecord() {
-            return request.equals(new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.faultRecord()))
-                            && reply.isDone()
+            return service == AuthorityCommands.TAG && payload.equals(AuthorityCommands.faultRecord()) && reply.isDone()
                     ? RecordCodec.of(FaultRecord.class).tryDecode(reply.result())
                     : Optional.empty();
         }

@@ -142,7 +142,7 @@ class EverydayTypesTest {
         WorkMeter work = new WorkMeter();
         ByteString duplicates = RecordCodec.of(AsList.class).encode(new AsList(Collections.nCopies(1_024, 1L)));
         assertThrows(
-                MalformedStateException.class, () -> RecordCodec.of(AsSet.class).decodeRequest(duplicates, 1, work));
+                MalformedStateException.class, () -> RecordCodec.of(AsSet.class).decodeRequest(duplicates, 1, work::count));
         assertEquals(5 * 1_024, Long.MAX_VALUE - work.stepsLeft());
     }
 

@@ -12,11 +12,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.store.Compaction;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.typed.KeyCodec;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Since;
@@ -40,11 +42,12 @@ class StoredMapLimitsTest {
     private <V> ServiceMap<String, V> mapOf(Class<V> values, long capacityBytes) {
         StateSpace space = new StateSpace("store", journal);
         AtomicReference<ServiceMap<String, V>> map = new AtomicReference<>();
-        Services.define(space, service -> {
+        Mount mount = Services.mount("store", service -> {
             service.capacity(capacityBytes);
             map.set(service.map("map", String.class, values));
             return map;
         });
+        Mounts.instantiate(mount, space);
         space.enter(1, space.seal());
         return requireNonNull(map.get());
     }
@@ -77,10 +80,11 @@ class StoredMapLimitsTest {
     void aServiceWithoutACapacityFollowsTheGroupsLimit() {
         StateSpace space = new StateSpace("store", journal);
         AtomicReference<ServiceMap<String, String>> map = new AtomicReference<>();
-        Services.define(space, service -> {
+        Mount mount = Services.mount("store", service -> {
             map.set(service.map("map", String.class, String.class));
             return map;
         });
+        Mounts.instantiate(mount, space);
         space.enter(1, space.seal());
         journal.storage().limitTo(1 << 20);
         assertEquals(512, fill(requireNonNull(map.get()), "alice"));

@@ -82,7 +82,8 @@ class ProofFileTest {
                 new Proven.Answered(
                         new OperationId(ALICE.id(), 3),
                         Optional.empty(),
-                        new RequestedOperation(2, ByteString.copyFromUtf8("ask 2")),
+                        2,
+                        ByteString.copyFromUtf8("ask 2"),
                         false,
                         Reply.done("answer 2"),
                         7,

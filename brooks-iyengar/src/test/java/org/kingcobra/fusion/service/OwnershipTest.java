@@ -27,9 +27,9 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.typed.StateEntry;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
@@ -162,7 +162,7 @@ class OwnershipTest {
         parties.client("acme").call(new CreateChannel("hall", rules));
         Service fusion = requireNonNull(
                 parties.unwrap(BatchExecutor.class).activeServices().get(FusionService.NAME));
-        List<StateEntry> kept = Services.entries(fusion).toList();
+        List<StateEntry> kept = StateEntry.allOf(fusion).toList();
         for (String name : List.of("attic", "room")) {
             former.call(new CreateChannel(name, rules));
             for (int round = 0; round < 2; round++) {
@@ -178,7 +178,7 @@ class OwnershipTest {
         decide(parties, authority -> authority.freeStorage("carrier", "fusion", "channels"));
         parties.advance(Duration.ofSeconds(1));
 
-        assertEquals(kept, Services.entries(fusion).toList());
+        assertEquals(kept, StateEntry.allOf(fusion).toList());
     }
 
     private static void decide(ServiceHarness parties, Consumer<GroupAuthority> change) {

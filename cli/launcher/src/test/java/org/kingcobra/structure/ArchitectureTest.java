@@ -67,7 +67,7 @@ class ArchitectureTest {
     private static final String REPLICATED_CORE = "bft bft.model bft.state bft.schema bft.service bft.time "
             + "bft.idempotency bft.verify bft.membership bft.internal.execution bft.internal.message bft.internal.order "
             + "bft.internal.governance bft.internal.session bft.internal.envelope bft.internal.receipt "
-            + "bft.internal.pool bft.internal.transfer bft.internal.log bft.internal.store";
+            + "bft.internal.pool bft.internal.transfer bft.internal.log bft.internal.store bft.internal.untyped";
 
     /** The code without threads, clocks, randomness, files or sockets. */
     private static final DescribedPredicate<JavaClass> PURE = in(REPLICATED_CORE
@@ -92,14 +92,15 @@ class ArchitectureTest {
             schema: state
             signer: crypto
             bft: crypto membership schema signer state
-            admin: bft crypto membership schema state
+            untyped: bft membership schema state
+            admin: bft crypto membership schema state untyped
             store: schema state
-            typed: bft schema state store text
-            determinism: bft state typed
-            service: bft determinism schema state store typed
+            typed: bft schema state store text untyped
+            determinism: bft state typed untyped
+            service: bft determinism schema state store typed untyped
             time: bft schema service state
-            idempotency: bft schema service state store
-            events: bft schema typed
+            idempotency: bft schema service state store untyped
+            events: bft schema typed untyped
             logging:
             message: crypto membership wire
             pool: message
@@ -110,16 +111,16 @@ class ArchitectureTest {
             envelope: bft crypto membership state wire
             session: bft envelope membership state wire
             governance: bft crypto envelope membership message schema session state store typed wire
-            execution: bft crypto envelope governance membership message order pool receipt schema service session state store typed wire
+            execution: bft crypto envelope governance membership message order pool receipt schema service session state store typed untyped wire
             client: bft crypto envelope execution membership message receipt session typed wire
-            testing: bft client crypto envelope execution history idempotency membership message receipt runtime schema service state verify wire
+            testing: bft client crypto envelope execution history idempotency membership message receipt runtime schema service state untyped verify wire
             replica: bft crypto envelope execution governance log membership message order pool session state transfer wire
             backup: bft crypto envelope execution governance log membership message receipt state transfer wire
-            verify: backup bft crypto envelope execution idempotency log membership message receipt schema wire
+            verify: backup bft crypto envelope execution idempotency log membership message receipt schema untyped wire
             history: backup bft crypto envelope execution log membership message order receipt state transfer verify wire
             net: bft crypto wire
-            runtime: backup bft client crypto envelope execution history log logging membership message net order pool replica state transfer verify wire
-            observe: bft idempotency runtime schema
+            runtime: backup bft client crypto envelope execution history log logging membership message net order pool replica state transfer untyped verify wire
+            observe: bft idempotency runtime schema untyped
             metrics: bft idempotency observe schema typed
             embedded: bft client crypto determinism execution membership net replica runtime state typed wire
             remote: backup bft client crypto determinism embedded envelope execution history idempotency log membership message net order replica runtime schema signer state wire

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsoleSnapshot.ChannelState;
@@ -86,7 +85,7 @@ public final class ConsoleReader {
                 names,
                 Optional.of(now),
                 Optional.empty(),
-                Optional.of(FaultRecord.read(client)),
+                Optional.of(client.faultRecord()),
                 health.members().map(members -> readCourt(members, now)),
                 health,
                 readChannels(health),

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Conviction;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -64,12 +63,12 @@ final class ReplicaAct {
     }
 
     List<Conviction> convictions() {
-        return FaultRecord.read(customer).convictions();
+        return customer.faultRecord().convictions();
     }
 
     /** Whether the evidence of a conviction bears the convicted key's signature. */
     boolean verifies(Conviction conviction) {
-        ByteString evidence = FaultRecord.readEvidence(customer, conviction);
+        ByteString evidence = customer.evidenceOf(conviction);
         return new OfflineVerifier(group.configurations(), Ed25519.fastest())
                 .signer(evidence)
                 .equals(Optional.of(conviction.key()));

@@ -8,6 +8,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.internal.embedded.GroupLauncher;
+import org.kingcobra.bft.internal.embedded.LocalGroup;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.Behavior;
 
@@ -37,7 +38,7 @@ public final class FaultyReplicas implements AutoCloseable {
                 options.settings(),
                 () -> group().genesis(),
                 () -> group().genesis().groupId(),
-                replicaId -> group().snapshot(replicaId));
+                replicaId -> ((LocalGroup<?>) group()).snapshot(replicaId));
         group = GroupLauncher.embedded(n, options.withGenesis(Identities.nonce(), identities), links::around, mounts);
     }
 

@@ -29,6 +29,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.typed.StateEntry;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
@@ -36,7 +37,6 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.service.SequenceStep.Act;
@@ -332,7 +332,7 @@ final class SequenceRun {
     /** The due time of the pending timer that the service under test has set last; 0 if there is none. */
     long newestTimerMicros() {
         return Stream.ofNullable(services().get(test.mount().name()))
-                .flatMap(service -> Services.timers(service).stream())
+                .flatMap(service -> StateEntry.timersOf(service).stream())
                 .map(ServiceOracle::keyOf)
                 .max(Comparator.comparingLong(StateEntry.Timer::number))
                 .map(StateEntry.Timer::dueMicros)
@@ -413,8 +413,8 @@ final class SequenceRun {
         }
 
         @Override
-        public void beforeRead(ClientId reader, RequestedOperation query) {
-            executors.read(reader, query);
+        public void beforeRead(ClientId reader, int service, ByteString query) {
+            executors.read(reader, new RequestedOperation(service, query));
             check.run();
         }
 

@@ -17,6 +17,7 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.internal.check.OutcomeListener;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
@@ -40,15 +41,6 @@ public final class Sequences {
      * @param replica is asked at each start of the replica, with the number of that start from 0
      */
     public record Isolation(Supplier<Workload> oracle, IntFunction<Workload> replica) {}
-
-    /** Is told the outcome of each request in a sequence that has passed. Simulated participants count as set-up. */
-    @FunctionalInterface
-    public interface OutcomeListener {
-        void answered(Object request, RequestedOperation operation, Reply reply, boolean isSetUp);
-
-        /** Receives the active services after the sequence, by their names. */
-        default void ended(Map<String, Service> services) {}
-    }
 
     /** A sequence that violates an invariant. */
     public final class Failure {

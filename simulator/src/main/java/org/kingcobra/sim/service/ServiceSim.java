@@ -56,7 +56,7 @@ import org.kingcobra.sim.workload.Workload;
  * parties then propose and approve that command automatically, and the sender receives its answer.
  *
  * <p>A request may be a {@link org.kingcobra.bft.Command}, a {@link org.kingcobra.bft.Query} or a generated Protocol
- * Buffers message. For a service that does its own serialization, use a {@link RequestedOperation}.
+ * Buffers message.
  *
  * <p>This class is not thread-safe. Finish the configuration before the simulation starts.
  *

@@ -17,6 +17,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.typed.StateEntry;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
@@ -90,7 +91,7 @@ final class Transcript {
         Set<String> entries = new LinkedHashSet<>();
         executor.activeServices().entrySet().stream()
                 .sorted(Comparator.comparing(service -> !service.getKey().equals(tested)))
-                .forEachOrdered(service -> Services.entries(service.getValue())
+                .forEachOrdered(service -> StateEntry.allOf(service.getValue())
                         .forEach(entry -> entries.add(text.entry(service.getKey(), entry))));
         return entries;
     }

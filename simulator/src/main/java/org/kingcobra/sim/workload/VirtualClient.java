@@ -20,6 +20,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -29,7 +30,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  * leaves with the next envelope, and its future completes in the simulated thread. It retries for ever, so no outcome
  * is indeterminate.
  */
-final class VirtualClient implements Client {
+final class VirtualClient implements UntypedClient {
     private record Submitted(RequestedOperation operation, CompletableFuture<Reply> reply) {}
 
     private final Digest groupId;

@@ -47,7 +47,7 @@ final class FaultyTlsGroup extends LoopbackGroup {
                 Suppliers.memoize(() -> Clients.status(config, Duration.ofMinutes(1))
                         .historyId()
                         .orElseThrow()),
-                replicaId -> server(replicaId).snapshot());
+                replicaId -> NetworkLauncher.snapshotOf(server(replicaId)));
         tapped = faults.around(new BySender());
     }
 

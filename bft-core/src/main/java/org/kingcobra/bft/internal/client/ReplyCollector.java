@@ -313,20 +313,20 @@ public final class ReplyCollector {
     public static final class Contradictions {
         /** One answer that others refute. */
         public record Found(Kind kind, ReplicaKey accused, ReplicaAnswer refuted, List<SignedReply> others) {
-            public ReplicaFault fault(OperationId operation, Reply accepted) {
-                return fault(Optional.of(operation), Optional.of(accepted));
+            public ReplicaFault fault(OperationId operation) {
+                return fault(Optional.of(operation));
             }
 
             /** The fault for an event, which has no operation. */
             public ReplicaFault fault() {
-                return fault(Optional.empty(), Optional.empty());
+                return fault(Optional.empty());
             }
 
-            private ReplicaFault fault(Optional<OperationId> operation, Optional<Reply> accepted) {
+            private ReplicaFault fault(Optional<OperationId> operation) {
                 List<ByteString> contradictedBy =
                         others.stream().map(SignedReply::toByteString).toList();
                 return new ReplicaFault(
-                        kind, accused, operation, refuted.reply().toByteString(), contradictedBy, accepted);
+                        kind, accused, operation, refuted.reply().toByteString(), contradictedBy);
             }
         }
 

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.determinism.ClassFiles.Scope;
 import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
@@ -71,7 +72,7 @@ public final class DeterminismCheck {
      * @throws IllegalArgumentException with the place and the replacement of each unsafe call
      */
     public static void run(Mount mount) {
-        PASSED.put(mount.factory(), checkAndHash(mount, instanceOf(mount)));
+        PASSED.put(mount.factory(), checkAndHash(mount, Mounts.instantiate(mount)));
     }
 
     /** The hashes need their own walk, because they must not depend on the version of any library. */
@@ -140,7 +141,7 @@ public final class DeterminismCheck {
 
     private static Passed passed(Mount mount) {
         if (!PASSED.containsKey(mount.factory()) && !isStandard(mount.factory())) {
-            Object service = instanceOf(mount);
+            Object service = Mounts.instantiate(mount);
             boolean isStandard = service instanceof Dispatcher typed && isStandard(typed.factory());
             PASSED.put(mount.factory(), isStandard ? Passed.STANDARD : checkAndHash(mount, service));
         }
@@ -173,10 +174,6 @@ public final class DeterminismCheck {
                 requireDeclared(version.getOpcode() - Opcodes.ICONST_0, newestVersion);
             }
         }
-    }
-
-    private static Object instanceOf(Mount mount) {
-        return mount.factory().apply(new StateSpace(mount.name(), new Journal()));
     }
 
     private void reach(Object service, List<StackFrame> declaring) {

@@ -22,6 +22,7 @@ import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.typed.ConfiguredFactory;
+import org.kingcobra.bft.internal.typed.MountChecks;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
@@ -95,7 +96,7 @@ public final class GroupLauncher implements Replicas.Launcher {
                 given.putAll(factory.settings());
             }
         }
-        Mount.checkSettings(mounts, given);
+        MountChecks.checkSettings(mounts, given);
     }
 
     @Override

@@ -294,7 +294,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         return replicas.get(replica).inspect(BatchExecutor::services);
     }
 
-    @Override
+    /** Copies the state of one replica into the heap. Of data in separate files, the copy has only the Merkle roots. */
     public StateImage snapshot(int replica) {
         return replicas.get(replica).inspect(executor -> executor.snapshot().copy());
     }

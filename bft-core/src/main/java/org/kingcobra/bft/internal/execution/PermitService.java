@@ -29,6 +29,7 @@ import org.kingcobra.bft.internal.governance.PermitTable;
 import org.kingcobra.bft.internal.governance.PermitTable.Reserve;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -66,7 +67,7 @@ final class PermitService {
         this.permits = state.permits;
         this.signatures = signatures;
         StateSpace stateless = new StateSpace(ClientRequests.NAME, new Journal());
-        handlers = (Dispatcher) Services.define(stateless, this::declare);
+        handlers = (Dispatcher) Mounts.instantiate(Services.mount(ClientRequests.NAME, this::declare), stateless);
         stateless.enter(Mount.FIRST_VERSION, stateless.seal());
     }
 

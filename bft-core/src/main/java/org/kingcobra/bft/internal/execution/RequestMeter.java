@@ -98,7 +98,7 @@ public final class RequestMeter {
     }
 
     private RequestOutcome outcomeWithoutFailure(Reply reply) {
-        RequestOutcome shown = RequestOutcome.of(forwarded != null && reply.isDone() ? forwarded : reply);
+        RequestOutcome shown = (forwarded != null && reply.isDone() ? forwarded : reply).outcome();
         return shown == RequestOutcome.FAILED ? RequestOutcome.REFUSED : shown;
     }
 

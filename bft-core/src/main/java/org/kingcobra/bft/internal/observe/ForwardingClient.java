@@ -4,15 +4,16 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /** The base of a client that decorates another. It forwards all but commands and queries, which its subclass sends. */
-public abstract class ForwardingClient implements Client {
-    protected final Client delegate;
+public abstract class ForwardingClient implements UntypedClient {
+    protected final UntypedClient delegate;
 
     protected ForwardingClient(Client delegate) {
-        this.delegate = delegate;
+        this.delegate = UntypedClient.untyped(delegate);
     }
 
     @Override

@@ -28,12 +28,14 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
+import org.kingcobra.bft.internal.typed.MountChecks;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.StateImage;
 
 /** Implements groups on several machines for {@link Replicas}, {@link Clients} and {@link GroupConfig}. */
 public final class NetworkLauncher implements Replicas.Networking {
@@ -103,7 +105,7 @@ public final class NetworkLauncher implements Replicas.Networking {
     public static ReplicaServer join(
             GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
         requireNetty();
-        Mount.checkSettings(mounts, config.services());
+        MountChecks.checkSettings(mounts, config.services());
         DeterminismCheck.beforeStart(mounts);
         return NetworkReplica.join(config, id, options, mounts, wrapper);
     }
@@ -112,6 +114,11 @@ public final class NetworkLauncher implements Replicas.Networking {
     public Client connect(GroupConfig config, Identity identity, ClientOptions options) {
         requireNetty();
         return ClientEndpoint.connect(config, identity, options);
+    }
+
+    /** Copies the state of a replica that {@link #join} has started into the heap, between two batches. */
+    public static StateImage snapshotOf(ReplicaServer server) {
+        return ((NetworkReplica) server).snapshot();
     }
 
     @Override

@@ -24,6 +24,7 @@ import org.kingcobra.bft.internal.client.UserNumbers;
 import org.kingcobra.bft.internal.client.UserNumbers.Ticket;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.UserRequest;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -35,7 +36,7 @@ import org.kingcobra.bft.model.Identity;
  * <p>The user signs on the caller's thread and under no lock, so a slow signer delays no other user. If the group finds a request
  * expired, that request has not run, and the user signs it again.
  */
-public class UserClient implements Client, Relay.Source {
+public class UserClient implements UntypedClient, Relay.Source {
     private static final int SIGNATURES_PER_CALL_MAX = 4;
 
     /**
@@ -46,12 +47,12 @@ public class UserClient implements Client, Relay.Source {
     public record Portal(
             Client client, long instance, UserNumbers numbers, LongSupplier freshNumber, LongSupplier agreedMicros) {}
 
-    private final Client delegate;
+    private final UntypedClient delegate;
     private final Portal portal;
     private final Identity user;
 
     public UserClient(Portal portal, Identity user) {
-        this.delegate = portal.client();
+        this.delegate = UntypedClient.untyped(portal.client());
         this.portal = portal;
         this.user = requireNonNull(user);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
@@ -34,6 +35,15 @@ public interface Dispatcher extends RequestTarget, ServiceAdapter {
 
     /** The validation rules of its requests, in all versions. */
     List<Constraints> constraints();
+
+    /** The contents of its maps and cells, which the stream reads lazily. */
+    Stream<StateEntry> storedEntries();
+
+    /** Its pending timers, in the order of their due times. */
+    Stream<StateEntry> timerEntries();
+
+    /** Its listeners and timers that have never run to their end in this instance, such as {@code the timer Expiry}. */
+    List<String> idleHandlers();
 
     /** The function that has defined this service. */
     Object factory();

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.typed;
 
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+
 import com.google.protobuf.ByteString;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -47,7 +49,7 @@ public record Explain(ByteString payload) {
         ByteString query = NamedRequest.payloadOf(new Explain(payload));
         try {
             for (int i = 0; i < TRIES && query.size() <= Limits.UNORDERED_QUERY_BYTES_MAX; i++) {
-                Reply reason = client.submitRead(tag, query).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                Reply reason = untyped(client).submitRead(tag, query).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 if (reason.isDone()) {
                     return reason.result().isEmpty() ? reply : Reply.malformed(reply.text() + ": " + reason.text());
                 }

@@ -2,11 +2,15 @@ package org.kingcobra.bft.internal.typed;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Sets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 
@@ -18,7 +22,7 @@ public final class MountChecks {
     public static Map<String, Dispatcher> dryRun(List<Mount> mounts) {
         Map<String, Dispatcher> services = new LinkedHashMap<>();
         for (Mount mount : mounts) {
-            if (mount.factory().apply(new StateSpace(mount.name(), new Journal())) instanceof Dispatcher typed) {
+            if (Mounts.instantiate(mount) instanceof Dispatcher typed) {
                 services.put(mount.name(), typed);
             }
         }
@@ -48,5 +52,26 @@ public final class MountChecks {
                         request);
             }
         });
+    }
+
+    /**
+     * Detects misspelled settings by checking that some service reads each one. Names without a dot belong to the
+     * built-in services, such as the ledger, and are not checked.
+     *
+     * @param mounts the group's services
+     * @param settings the values, by setting name
+     * @throws IllegalArgumentException if a setting is not read by any service
+     */
+    public static void checkSettings(List<Mount> mounts, Map<String, String> settings) {
+        Set<String> unread = new TreeSet<>(Sets.filter(settings.keySet(), name -> name.contains(".")));
+        if (!unread.isEmpty()) {
+            for (Mount mount : mounts) {
+                unread.removeAll(Mounts.instantiate(mount).settingsRead());
+            }
+        }
+        checkArgument(
+                unread.isEmpty(),
+                "no service reads the setting %s: correct the name where you set it, such as in kingcobra init --set, or mount its service with --service or Services.mount(factory, settings)",
+                String.join(", ", unread));
     }
 }

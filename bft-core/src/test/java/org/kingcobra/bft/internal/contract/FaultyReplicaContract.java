@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -14,7 +15,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaFault;
@@ -35,7 +35,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
         int faulty = replicas() - 1;
         try (ContractGroup contract = start(engine(), FalseAnswers.inReplies(faulty));
                 Client client = contract.client()) {
-            Reply reply = client.execute(Chronicle.TAG, Chronicle.line("truth"));
+            Reply reply = untyped(client).execute(Chronicle.TAG, Chronicle.line("truth"));
             if (contract.f() == 0) {
                 assertEquals("a lie", reply.text());
                 declined(contract, "with f = 0 a false reply is accepted");
@@ -47,7 +47,6 @@ abstract class FaultyReplicaContract extends ContractSupport {
                     .until(() -> client.faults().stream().anyMatch(ReplicaFault::isProof));
             ReplicaFault fault = client.faults().get(0);
             assertEquals(faulty, fault.replica());
-            assertEquals(Optional.of(reply), fault.accepted());
             SignedReply evidence = parse(fault);
             var verified = SignedReplies.verify(
                             evidence,
@@ -57,7 +56,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
                     .toOptional();
             assertEquals(faulty, verified.orElseThrow().replica());
             ConfigurationChain chain = ConfigurationChain.of(contract.group.genesis());
-            Receipt<ByteString> receipt = client.receipt(Chronicle.TAG, Chronicle.line("with a receipt"));
+            Receipt<ByteString> receipt = untyped(client).receipt(Chronicle.TAG, Chronicle.line("with a receipt"));
             assertEquals("", ProofFile.verify(receipt.file(), chain).match(proven -> "", reason -> reason));
             assertThrows(
                     IllegalArgumentException.class,
@@ -106,7 +105,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
                     .pollInterval(Duration.ofMillis(5))
                     .atMost(ContractGroup.TIMEOUT)
                     .until(() -> {
-                        client.execute(Chronicle.TAG, Chronicle.line("truth"));
+                        untyped(client).execute(Chronicle.TAG, Chronicle.line("truth"));
                         return !client.faults().isEmpty();
                     });
             assertTrue(client.faults().stream().allMatch(fault -> fault.replica() == faulty), falsehood);
@@ -123,7 +122,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
                 return;
             }
             assertEquals(
-                    "0", client.execute(Chronicle.TAG, Chronicle.line("truth")).text());
+                    "0", untyped(client).execute(Chronicle.TAG, Chronicle.line("truth")).text());
             Awaitility.await()
                     .atMost(ContractGroup.TIMEOUT)
                     .until(() -> !client.faults().isEmpty());
@@ -132,7 +131,7 @@ abstract class FaultyReplicaContract extends ContractSupport {
             assertEquals(ReplicaFault.Kind.LEFT_OUT_A_BATCH, fault.kind());
             Awaitility.await()
                     .atMost(ContractGroup.TIMEOUT)
-                    .until(() -> FaultRecord.read(client).convictedVoters().equals(List.of(faulty)));
+                    .until(() -> client.faultRecord().convictedVoters().equals(List.of(faulty)));
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.contract.ContractGroup.Heard;
+import org.kingcobra.bft.internal.embedded.LocalGroup;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
@@ -109,11 +111,11 @@ public abstract class ReplicaGroupContract extends CallersContract {
         try (ContractGroup contract = start()) {
             try (Client first = contract.group.client(alice)) {
                 assertEquals(
-                        "0", first.execute(Chronicle.TAG, Chronicle.line("a")).text());
+                        "0", untyped(first).execute(Chronicle.TAG, Chronicle.line("a")).text());
             }
             try (Client second = contract.group.client(alice)) {
                 assertEquals(
-                        "1", second.execute(Chronicle.TAG, Chronicle.line("a")).text());
+                        "1", untyped(second).execute(Chronicle.TAG, Chronicle.line("a")).text());
             }
         }
     }
@@ -164,9 +166,9 @@ public abstract class ReplicaGroupContract extends CallersContract {
             contract.group.onStop(stops::add);
             IntStream.rangeClosed(0, contract.group.guarantees().crashes()).forEach(contract::crash);
             GroupStoppedException told = assertThrows(
-                    GroupStoppedException.class, () -> client.execute(Chronicle.TAG, Chronicle.line("never")));
+                    GroupStoppedException.class, () -> untyped(client).execute(Chronicle.TAG, Chronicle.line("never")));
             assertTrue(String.valueOf(told.getMessage()).contains("replica 0: the application has called crash()"));
-            assertThrows(GroupStoppedException.class, () -> contract.client().execute(Chronicle.TAG, Chronicle.time()));
+            assertThrows(GroupStoppedException.class, () -> untyped(contract.client()).execute(Chronicle.TAG, Chronicle.time()));
             assertThrows(GroupStoppedException.class, contract.group::syncClocks);
             Awaitility.await()
                     .atMost(ContractGroup.TIMEOUT)
@@ -191,7 +193,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
                 Client client = contract.client()) {
             contract.group.onStop(stop::complete);
             broken.set(true);
-            CompletableFuture<Reply> reply = client.submit(Chronicle.TAG, Chronicle.line("the last one here"));
+            CompletableFuture<Reply> reply = untyped(client).submit(Chronicle.TAG, Chronicle.line("the last one here"));
             Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> stop.isDone() && reply.isDone());
             assertEquals(last, stop.join().replica());
             assertTrue(stop.join().reason().contains("a test"), stop.join().reason());
@@ -207,10 +209,10 @@ public abstract class ReplicaGroupContract extends CallersContract {
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
             assertTrue(contract.group.guarantees().promises(Promise.FORGED_COMMANDS_NEVER_EXECUTE));
-            client.execute(Chronicle.TAG, Chronicle.line("genuine"));
+            untyped(client).execute(Chronicle.TAG, Chronicle.line("genuine"));
             List<SortedMap<String, Digest>> before = roots(contract);
             forgeries(contract, alice).forEach(contract::submitToAll);
-            client.execute(Chronicle.TAG, Chronicle.time()); // All earlier requests are handled by now.
+            untyped(client).execute(Chronicle.TAG, Chronicle.time()); // All earlier requests are handled by now.
             List<SortedMap<String, Digest>> after = roots(contract);
             assertEquals(chronicles(before), chronicles(after));
             assertOneHistory(contract, 1);
@@ -229,14 +231,14 @@ public abstract class ReplicaGroupContract extends CallersContract {
             contract.submitToAll(contract.envelope(attacker, 1, tooLarge));
             contract.submitToAll(contract.envelope(attacker, 0, Chronicle.line("number 0")));
             contract.submitToAll(contract.envelope(attacker, Long.MAX_VALUE, Chronicle.line("the last number")));
-            assertThrows(IllegalArgumentException.class, () -> client.submit(Chronicle.TAG, tooLarge));
+            assertThrows(IllegalArgumentException.class, () -> untyped(client).submit(Chronicle.TAG, tooLarge));
             assertTrue(
-                    client.execute(Chronicle.TAG, ByteString.copyFromUtf8("?")).is(CoreStatus.MALFORMED_COMMAND));
-            assertTrue(client.execute(Chronicle.TAG, Chronicle.answerOf(Limits.RESULT_BYTES_MAX + 1))
+                    untyped(client).execute(Chronicle.TAG, ByteString.copyFromUtf8("?")).is(CoreStatus.MALFORMED_COMMAND));
+            assertTrue(untyped(client).execute(Chronicle.TAG, Chronicle.answerOf(Limits.RESULT_BYTES_MAX + 1))
                     .is(CoreStatus.RESULT_TOO_LARGE));
-            assertTrue(client.execute(77, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
+            assertTrue(untyped(client).execute(77, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
             ByteString large = Chronicle.line("x".repeat(1 << 20));
-            assertEquals("0", client.execute(Chronicle.TAG, large).text());
+            assertEquals("0", untyped(client).execute(Chronicle.TAG, large).text());
             assertOneHistory(contract, 1);
         }
     }
@@ -247,13 +249,13 @@ public abstract class ReplicaGroupContract extends CallersContract {
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
             assertEquals(
-                    "99", client.execute(Chronicle.TAG, Chronicle.calls(99)).text());
+                    "99", untyped(client).execute(Chronicle.TAG, Chronicle.calls(99)).text());
             assertEquals(
                     Reply.refused(CoreStatus.SERVICE_FAILED, Error.class.getName()),
-                    client.execute(Chronicle.TAG, Chronicle.calls(Long.MAX_VALUE)));
+                    untyped(client).execute(Chronicle.TAG, Chronicle.calls(Long.MAX_VALUE)));
             assertEquals(
                     "0",
-                    client.execute(Chronicle.TAG, Chronicle.line("the next")).text());
+                    untyped(client).execute(Chronicle.TAG, Chronicle.line("the next")).text());
             assertOneHistory(contract, 1);
             assertTrue(contract.settled().stream().allMatch(ReplicaStatus::running));
         }
@@ -285,7 +287,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
         for (int round = 0; round < groupsToStart(); round++) {
             try (ContractGroup contract = start();
                     Client client = contract.client()) {
-                client.execute(Chronicle.TAG, Chronicle.line("alive"));
+                untyped(client).execute(Chronicle.TAG, Chronicle.line("alive"));
             }
         }
         assertNoThreadBeside(before);
@@ -300,7 +302,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
             for (int replica : contract.running()) {
                 BatchExecutor fresh = freshHost(contract);
                 assertNotEquals(status.stateRoots(), fresh.stateRoots());
-                fresh.restore(contract.group.snapshot(replica));
+                fresh.restore(((LocalGroup<?>) contract.group).snapshot(replica));
                 assertEquals(status.stateRoots(), fresh.stateRoots());
                 assertEquals(status.chainHead(), fresh.chainHead());
                 assertEquals(status.sequence(), fresh.sequence());
@@ -315,7 +317,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
                 Client client = contract.client();
                 var subscription = client.subscribe(Chronicle.TOPIC, heard::add)) {
             for (int i = 0; i < OPERATIONS; i++) {
-                client.execute(Chronicle.TAG, Chronicle.line("line " + i));
+                untyped(client).execute(Chronicle.TAG, Chronicle.line("line " + i));
             }
             if (contract.f() == 0) {
                 declined(contract, "with f = 0 falsified events are believed");
@@ -341,11 +343,11 @@ public abstract class ReplicaGroupContract extends CallersContract {
                 AtomicBoolean told = new AtomicBoolean();
                 subscriptions.add(asking.subscribe(Chronicle.TOPIC, event -> {
                     if (told.compareAndSet(false, true)) {
-                        answers.add(asking.execute(Chronicle.TAG, Chronicle.line("heard")));
+                        answers.add(untyped(asking).execute(Chronicle.TAG, Chronicle.line("heard")));
                     }
                 }));
             }
-            telling.execute(Chronicle.TAG, Chronicle.line("tell"));
+            untyped(telling).execute(Chronicle.TAG, Chronicle.line("tell"));
             Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> answers.size() == 4);
             subscriptions.forEach(Client.Subscription::close);
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
@@ -53,21 +54,21 @@ class ReceiptGatheringTest {
         try (ContractGroup contract = group(ClientOptions.DEFAULT, FalseAnswers.inReplies(1));
                 Client client = contract.client()) {
             Genesis genesis = contract.group.genesis();
-            Receipt<ByteString> receipt = client.receipt(Chronicle.TAG, Chronicle.line("first"));
+            Receipt<ByteString> receipt = untyped(client).receipt(Chronicle.TAG, Chronicle.line("first"));
             Proven.Answered command = verified(receipt, genesis);
             assertEquals(
                     List.of(new RequestedOperation(Chronicle.TAG, Chronicle.line("first")), Reply.done("0"), false),
-                    List.of(command.request(), command.reply(), command.isQuery()));
+                    List.of(new RequestedOperation(command.service(), command.payload()), command.reply(), command.isQuery()));
             assertEquals(List.of(command.reply(), command.sequence()), List.of(receipt.reply(), receipt.sequence()));
             assertEquals(
                     IntStream.of(0, 2, 3).mapToObj(genesis.replicas()::get).toList(),
                     command.signers().keys());
 
-            Proven.Answered query = verified(client.readReceipt(Chronicle.TAG, COUNT), genesis);
+            Proven.Answered query = verified(untyped(client).readReceipt(Chronicle.TAG, COUNT), genesis);
             assertEquals(
                     List.of(new RequestedOperation(Chronicle.TAG, COUNT), Reply.done("1"), true),
-                    List.of(query.request(), query.reply(), query.isQuery()));
-            assertTrue(verified(client.receipt(Chronicle.TAG, COUNT), genesis)
+                    List.of(new RequestedOperation(query.service(), query.payload()), query.reply(), query.isQuery()));
+            assertTrue(verified(untyped(client).receipt(Chronicle.TAG, COUNT), genesis)
                     .reply()
                     .is(CoreStatus.MALFORMED_COMMAND));
         }
@@ -78,12 +79,12 @@ class ReceiptGatheringTest {
         ClientOptions lingering = ClientOptions.DEFAULT.withLinger(Duration.ofMillis(100));
         try (ContractGroup contract = new ContractGroup(4, GroupOptions.DEFAULT.withClient(lingering));
                 Client client = contract.client()) {
-            CompletableFuture<Reply> secret = client.submit(Chronicle.TAG, Chronicle.line("secret"));
-            Receipt<ByteString> receipt = client.receipt(Chronicle.TAG, Chronicle.line("public"));
+            CompletableFuture<Reply> secret = untyped(client).submit(Chronicle.TAG, Chronicle.line("secret"));
+            Receipt<ByteString> receipt = untyped(client).receipt(Chronicle.TAG, Chronicle.line("public"));
             assertTrue(secret.join().isDone());
             assertEquals(
                     Chronicle.line("public"),
-                    verified(receipt, contract.group.genesis()).request().payload());
+                    verified(receipt, contract.group.genesis()).payload());
             assertEquals(-1, receipt.file().toStringUtf8().indexOf("secret"));
         }
     }
@@ -106,12 +107,12 @@ class ReceiptGatheringTest {
                         losing);
                 Client client = contract.group.client(alice)) {
             NoReceiptException thrown = assertThrows(
-                    NoReceiptException.class, () -> client.receipt(Chronicle.TAG, Chronicle.line("first")));
+                    NoReceiptException.class, () -> untyped(client).receipt(Chronicle.TAG, Chronicle.line("first")));
             assertEquals(Reply.done("0"), thrown.reply());
             assertTrue(String.valueOf(thrown.getMessage()).contains("only 2 of the 3"), thrown.getMessage());
             assertEquals(
                     Reply.done("1"),
-                    verified(client.readReceipt(Chronicle.TAG, COUNT), contract.group.genesis())
+                    verified(untyped(client).readReceipt(Chronicle.TAG, COUNT), contract.group.genesis())
                             .reply());
         }
     }
@@ -121,9 +122,9 @@ class ReceiptGatheringTest {
         Client client = ServiceHarness.with(Chronicle.MOUNT).client("alice");
         assertEquals(
                 Reply.done("0"),
-                verified(client.receipt(Chronicle.TAG, Chronicle.line("first")), ServiceHarness.genesis())
+                verified(untyped(client).receipt(Chronicle.TAG, Chronicle.line("first")), ServiceHarness.genesis())
                         .reply());
-        assertTrue(verified(client.readReceipt(Chronicle.TAG, COUNT), ServiceHarness.genesis())
+        assertTrue(verified(untyped(client).readReceipt(Chronicle.TAG, COUNT), ServiceHarness.genesis())
                 .isQuery());
     }
 }

@@ -8,6 +8,7 @@ import static org.kingcobra.bft.internal.execution.Shop.BILLING;
 import static org.kingcobra.bft.internal.execution.Shop.NEW;
 import static org.kingcobra.bft.internal.execution.Shop.OLD;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -25,7 +26,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
@@ -36,6 +36,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.Shop;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
 
@@ -86,7 +87,7 @@ class UpgradeIT {
         int stock =
                 2 + (hasSnapshot ? ReplicaSetup.rulesForThisHeap(options(), 4).checkpointInterval() : 0);
         run(client -> add(client, stock), OLD);
-        run(client -> assertEquals("1", client.execute(BILLING.tag(), ADD).text()), NEW.withVersions(1, 1), BILLING);
+        run(client -> assertEquals("1", untyped(client).execute(BILLING.tag(), ADD).text()), NEW.withVersions(1, 1), BILLING);
         assertRefused("does not mount it under tag 2", () -> run(client -> {}, OLD));
         run(client -> assertEquals("1", client.execute("price").text()), NEW, BILLING);
         assertRefused("version 2 of the service shop", () -> run(client -> {}, OLD, BILLING));
@@ -102,7 +103,7 @@ class UpgradeIT {
 
     /** Each command writes a price. One that says "refund" needs a library. */
     private static Mount till(boolean hasLibrary, boolean skipsEqualWrites) {
-        return new Mount(Shop.TAG, "till", space -> {
+        return Mounts.of(Shop.TAG, "till", space -> {
             var prices = space.map("prices", Codec.LONG, Codec.LONG);
             return (command, context) -> {
                 if (!hasLibrary && command.payload().toStringUtf8().equals("refund")) {
@@ -129,7 +130,7 @@ class UpgradeIT {
             group.restart(3, till(true, false));
             group.crash(0);
             client.execute("refund").orThrow();
-            assertEquals(List.of(), FaultRecord.read(client).convictions());
+            assertEquals(List.of(), client.faultRecord().convictions());
             assertEquals(List.of(), client.faults());
         }
     }
@@ -153,14 +154,14 @@ class UpgradeIT {
                 assertEquals(
                         "MALFORMED_COMMAND, without effect: unknown command",
                         client.execute("price").toString());
-                assertTrue(client.execute(BILLING.tag(), ADD).is(CoreStatus.UNKNOWN_SERVICE));
+                assertTrue(untyped(client).execute(BILLING.tag(), ADD).is(CoreStatus.UNKNOWN_SERVICE));
                 install(group, replica, NEW, BILLING);
             }
             assertEquals(
                     List.of("1", "1"),
                     List.of(
                             client.execute("price").text(),
-                            client.execute(BILLING.tag(), ADD).text()));
+                            untyped(client).execute(BILLING.tag(), ADD).text()));
             await(() -> List.of(0, 1, 2, 3).stream()
                             .map(replica -> group.status(replica).stateRoots())
                             .distinct()
@@ -196,7 +197,7 @@ class UpgradeIT {
     void servicesWhoseAnnouncementFitsNoEnvelopeAreRefusedAtTheStart() {
         GroupOptions small = GroupOptions.DEFAULT.withSettings(
                 GroupOptions.EngineSettings.DEFAULT.withBatchEnvelopesMax(10).withEnvelopeBytesMax(1_024));
-        Mount wordy = new Mount(Shop.TAG, "shop" + "s".repeat(1_024), OLD.factory());
+        Mount wordy = Mounts.of(Shop.TAG, "shop" + "s".repeat(1_024), space -> Mounts.instantiate(OLD, space));
         assertRefused(
                 "raise envelopeBytesMax",
                 () -> Replicas.embedded(4, small, wordy).close());
@@ -207,14 +208,14 @@ class UpgradeIT {
     void codeThatAnswersTheLogDifferentlyDoesNotStartAndNamesTheBatch(Durability mode) {
         durability = mode;
         long[] batch = new long[1];
-        run(client -> client.execute("add"), new Mount(Shop.TAG, "shop", space -> {
+        run(client -> client.execute("add"), Mounts.of(Shop.TAG, "shop", space -> {
             var shop = Shop.adding(space, 1);
             return (command, context) -> {
                 batch[0] = command.sequence();
                 return shop.apply(command, context);
             };
         }));
-        Mount changed = new Mount(Shop.TAG, "shop", space -> Shop.adding(space, 2));
+        Mount changed = Mounts.of(Shop.TAG, "shop", space -> Shop.adding(space, 2));
         assertRefused(
                 "batch " + batch[0] + ", its services return different answers", () -> run(client -> {}, changed));
         run(client -> assertEquals("2", client.execute("add").text()), OLD);
@@ -226,7 +227,7 @@ class UpgradeIT {
     void aRefusedStartLeavesNoAnswerInTheLogOfALaggingReplica(Durability mode) {
         durability = mode;
         AtomicInteger executions = new AtomicInteger();
-        Mount failingAtFirst = new Mount(Shop.TAG, "shop", space -> {
+        Mount failingAtFirst = Mounts.of(Shop.TAG, "shop", space -> {
             var shop = Shop.adding(space, 1);
             return (command, context) -> {
                 if (executions.getAndIncrement() == 0) {
@@ -236,7 +237,7 @@ class UpgradeIT {
             };
         });
         run(client -> add(client, 1), failingAtFirst);
-        Mount changed = new Mount(Shop.TAG, "shop", space -> Shop.adding(space, 2));
+        Mount changed = Mounts.of(Shop.TAG, "shop", space -> Shop.adding(space, 2));
         assertRefused("different answers", () -> run(client -> {}, changed));
         run(client -> assertEquals("2", client.execute("add").text()), OLD);
     }

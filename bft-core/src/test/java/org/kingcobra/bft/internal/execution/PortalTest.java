@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 import static org.kingcobra.bft.testing.ServiceHarness.identity;
 
 import com.google.common.collect.Lists;
@@ -172,22 +173,22 @@ class PortalTest {
     void aSignatureIsValidOnlyForItsPortalGroupAndTime() {
         ByteString command = signed(1, COUNT);
         ByteString query = signer.query(RequestedOperation.of(new MyCount()));
-        assertTrue(portal.read(UserRequest.TAG, query).isDone());
+        assertTrue(untyped(portal).read(UserRequest.TAG, query).isDone());
         for (Client other :
                 List.of(group.client(BEN), ServiceHarness.with(COUNTS).client(PORTAL))) {
-            assertEquals(UserRequest.invalid(), other.execute(UserRequest.TAG, command));
-            assertEquals(UserRequest.invalid(), other.read(UserRequest.TAG, query));
+            assertEquals(UserRequest.invalid(), untyped(other).execute(UserRequest.TAG, command));
+            assertEquals(UserRequest.invalid(), untyped(other).read(UserRequest.TAG, query));
         }
         assertEquals(List.of(), group.order(command));
-        assertEquals(UserRequest.invalid(), portal.read(UserRequest.TAG, command));
-        assertFalse(portal.execute(UserRequest.TAG, signer.query(RequestedOperation.of(COUNT)))
+        assertEquals(UserRequest.invalid(), untyped(portal).read(UserRequest.TAG, command));
+        assertFalse(untyped(portal).execute(UserRequest.TAG, signer.query(RequestedOperation.of(COUNT)))
                 .isDone());
         ByteString postdated = new UserRequest.Signer(portal.groupId(), PORTAL.id(), ADA, 1)
                 .query(RequestedOperation.of(new MyCount()));
-        assertTrue(portal.read(UserRequest.TAG, postdated).is(CoreStatus.DEADLINE_TOO_DISTANT));
+        assertTrue(untyped(portal).read(UserRequest.TAG, postdated).is(CoreStatus.DEADLINE_TOO_DISTANT));
 
         group.runTo(UserRequest.QUERY_LIFETIME_MICROS + 1);
-        assertTrue(portal.read(UserRequest.TAG, query).is(CoreStatus.DEADLINE_EXCEEDED));
+        assertTrue(untyped(portal).read(UserRequest.TAG, query).is(CoreStatus.DEADLINE_EXCEEDED));
         assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(query));
         group.runTo(Limits.ENVELOPE_LIFETIME_MICROS + 1);
         assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(command));
@@ -260,12 +261,12 @@ class PortalTest {
         assertEquals(List.of("DONE"), deliver(command));
         assertEquals(
                 PORTAL.id(),
-                proven(portal.receipt(UserRequest.TAG, command)).operation().client());
+                proven(untyped(portal).receipt(UserRequest.TAG, command)).operation().client());
         for (Request<Long> request : List.of(COUNT, new MyCount())) {
             Proven.Answered proven = proven(ada.receipt(request));
             assertEquals(ADA.id(), proven.operation().client());
             assertEquals(Optional.of("bolt"), proven.party());
-            assertEquals(RequestedOperation.of(request), proven.request());
+            assertEquals(Optional.of(request), proven.request(request.getClass()));
             assertEquals(request instanceof Query, proven.isQuery());
         }
     }

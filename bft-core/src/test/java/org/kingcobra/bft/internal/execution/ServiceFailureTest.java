@@ -25,6 +25,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.service.Definition;
@@ -168,7 +169,7 @@ class ServiceFailureTest {
         ServiceHarness account = ServiceHarness.with(Mount.of(Account::new)).expectingFailures();
         account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("break the snapshot"));
 
-        assertThrows(StackOverflowError.class, () -> account.snapshot());
+        assertThrows(StackOverflowError.class, () -> account.unwrap(BatchExecutor.class).snapshot());
         var checkpoint = account.unwrap(BatchExecutor.class).checkpoint().image();
 
         assertThrows(
@@ -256,7 +257,7 @@ class ServiceFailureTest {
     /** Stores a text, then fails as the text says. */
     private static final class Shelf implements Service {
         static final int TAG = 3;
-        static final Mount MOUNT = new Mount(TAG, "shelf", Shelf::new);
+        static final Mount MOUNT = Mounts.of(TAG, "shelf", Shelf::new);
 
         private final ReplicatedMap<String, Long> texts;
         private final ReplicatedMap<Long, Long> numbers;

@@ -33,6 +33,7 @@ import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.governance.ServiceRange;
 import org.kingcobra.bft.internal.governance.ServiceSchema;
 import org.kingcobra.bft.internal.governance.ServiceVersions;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.ServiceProto;
@@ -247,10 +248,10 @@ class ServiceVersionsTest {
         assertIncompatible("runs only version 2", () -> restored(NEW.withVersions(2, 2)));
         assertIncompatible(
                 "another configuration",
-                () -> restored(new Mount(Shop.TAG, "shop", OLD.factory(), ByteString.copyFromUtf8("other"))));
+                () -> restored(OLD.withVersions(1, 1).withConfiguration(ByteString.copyFromUtf8("other"))));
         assertIncompatible(
                 "collections [stock]",
-                () -> restored(new Mount(Shop.TAG, "shop", space -> (command, context) -> Reply.DONE)));
+                () -> restored(Mounts.of(Shop.TAG, "shop", space -> (command, context) -> Reply.DONE)));
         announce(List.of(0, 1, 2, 3), NEW, BILLING);
         send(Shop.TAG, "price").orThrow();
         assertIncompatible("runs only version 1", () -> restored(OLD, BILLING));
@@ -314,7 +315,7 @@ class ServiceVersionsTest {
     @Test
     void aFaultyReplicaCannotChooseWhatTheAuthorityAdds() {
         beginWithTheOldRelease();
-        announce(0, OLD, new Mount(BILLING.tag(), "other", BILLING.factory())).orThrow();
+        announce(0, OLD, Mounts.of(BILLING.tag(), "other", space -> Mounts.instantiate(BILLING, space))).orThrow();
         announce(List.of(1, 2, 3), OLD, BILLING);
         expect(CoreStatus.UNKNOWN_SERVICE, send(BILLING.tag(), "add"));
         order(BILLING.tag(), 1).orThrow();
@@ -379,7 +380,7 @@ class ServiceVersionsTest {
 
     @Test
     void aCollectionWithoutANewVersionJoinsTheStateWhenItIsUsed() throws MalformedStateException {
-        Mount gained = new Mount(Shop.TAG, "shop", space -> {
+        Mount gained = Mounts.of(Shop.TAG, "shop", space -> {
             var unused = Shop.adding(space, 1);
             var notes = space.map("notes", Codec.STRING, Codec.LONG);
             return (command, context) -> {
@@ -397,7 +398,7 @@ class ServiceVersionsTest {
 
     @Test
     void aCollectionCannotBeDeclaredByACommandNorChosenByTheVersion() throws MalformedStateException {
-        Mount late = new Mount(Shop.TAG, "shop", space -> (command, context) -> {
+        Mount late = Mounts.of(Shop.TAG, "shop", space -> (command, context) -> {
             space.map("late", Codec.STRING, Codec.LONG).put("tea", 1L);
             return Reply.DONE;
         });
@@ -407,7 +408,7 @@ class ServiceVersionsTest {
         restored(late);
         assertThrows(
                 IllegalStateException.class,
-                () -> newExecutor(new Mount(Shop.TAG, "shop", space -> Shop.adding(space, space.version()))));
+                () -> newExecutor(Mounts.of(Shop.TAG, "shop", space -> Shop.adding(space, space.version()))));
     }
 
     @Test

@@ -68,7 +68,7 @@ final class CallText {
         this.group = group;
         this.names = names;
         this.sender = call.operation().client();
-        this.request = call.request();
+        this.request = new RequestedOperation(call.service(), call.payload());
         this.reply = call.reply();
         this.named = request.service() == NamedRequest.TAG ? NamedRequest.decode(request.payload()) : Optional.empty();
         this.declared = named.flatMap(typed -> mounts.stream()

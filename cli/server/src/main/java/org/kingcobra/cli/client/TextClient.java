@@ -1,6 +1,7 @@
 package org.kingcobra.cli.client;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -177,7 +178,7 @@ final class TextClient {
             return new TextReply(Kind.OK, plan.text());
         }
         if (id.isEmpty()) {
-            Reply reply = client.execute(plan.service(), plan.payload());
+            Reply reply = untyped(client).execute(plan.service(), plan.payload());
             return describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
         } else if (verb == Verb.SEND || verb == Verb.REQUEST || verb == Verb.REQUEST_FROM || verb == Verb.DISPUTE) {
             // Without a note this is the command that Java and HTTP send, so any of them can repeat it.

@@ -1,6 +1,7 @@
 package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
@@ -57,7 +58,7 @@ final class TypedVerbs {
                 ? Interpreter.Plan.answered(answer(
                         name,
                         Interpreter.done(Explain.withReason(
-                                        client, NamedRequest.TAG, payload, client.read(NamedRequest.TAG, payload)))
+                                        client, NamedRequest.TAG, payload, untyped(client).read(NamedRequest.TAG, payload)))
                                 .result()))
                 : new Interpreter.Plan(NamedRequest.TAG, payload, name);
     }

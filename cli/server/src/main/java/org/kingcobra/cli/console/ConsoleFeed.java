@@ -1,6 +1,7 @@
 package org.kingcobra.cli.console;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Suppliers;
@@ -23,7 +24,6 @@ import java.util.stream.Collectors;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientRequests.ClientOf;
 import org.kingcobra.bft.Clients;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Proposal;
@@ -96,9 +96,9 @@ final class ConsoleFeed implements AutoCloseable {
     /** A read with a receipt is ordered like a command, and changes no service. The plain read opens the connections. */
     private Duration measureLatency() {
         ByteString query = AuthorityCommands.membershipStatus();
-        client.read(AuthorityCommands.TAG, query);
+        untyped(client).read(AuthorityCommands.TAG, query);
         Stopwatch watch = Stopwatch.createStarted();
-        client.readReceipt(AuthorityCommands.TAG, query);
+        untyped(client).readReceipt(AuthorityCommands.TAG, query);
         Duration latency = watch.elapsed();
         Instant end = clock.instant();
         activity.updateAndGet(known -> known.withLatency(end, latency));
@@ -135,7 +135,7 @@ final class ConsoleFeed implements AutoCloseable {
 
     /** The proof of a replica's conviction that the group still keeps. */
     Optional<ByteString> convictionProof(long number) {
-        return FaultRecord.read(client).convictions().stream()
+        return client.faultRecord().convictions().stream()
                 .filter(conviction -> conviction.number() == number)
                 .findFirst()
                 .map(conviction ->

@@ -67,9 +67,9 @@ public final class ConvictionsCommand extends Subcommand {
         GroupConfig config = group.load();
         try (Client client =
                 ReaderOptions.connect(config, reader.identity(config), Duration.ofSeconds(timeoutSeconds))) {
-            FaultRecord record = FaultRecord.read(client);
+            FaultRecord record = client.faultRecord();
             Map<Conviction, ByteString> evidence = new LinkedHashMap<>();
-            record.convictions().forEach(each -> evidence.put(each, FaultRecord.readEvidence(client, each)));
+            record.convictions().forEach(each -> evidence.put(each, client.evidenceOf(each)));
             if (proofs.isPresent()) {
                 writeProofs(proofs.get(), client, record, new GroupAuthority(client).chain(config.chain()));
             }

@@ -216,7 +216,7 @@ public final class StatusCommand extends Subcommand {
             StatusDetections detections,
             List<String> notes) {
         try (Client client = ReaderOptions.connect(config, identity, readTimeout())) {
-            FaultRecord record = FaultRecord.read(client);
+            FaultRecord record = client.faultRecord();
             detections.addReplicas(record);
             String party = config.chain().newest().parties().getOrDefault(client.key(), "");
             try {

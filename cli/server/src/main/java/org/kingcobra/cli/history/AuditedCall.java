@@ -85,16 +85,17 @@ public record AuditedCall(
     }
 
     static AuditedCall ofReceipt(Proven.Answered call) {
+        RequestedOperation request = new RequestedOperation(call.service(), call.payload());
         return new AuditedCall(
                         call.sequence(),
                         new HistoryReplay.Call(
                                 call.operation(),
                                 Requester.of(call.operation().client(), call.party()),
                                 call.agreedTimeMicros(),
-                                call.request(),
+                                request,
                                 call.reply()),
                         call.isQuery() ? Kind.QUERY : Kind.COMMAND,
-                        call.request(),
+                        request,
                         call.reply(),
                         call.underId().map(Proven.UnderId::id),
                         call.underId()

@@ -31,12 +31,12 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.typed.StateEntry;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.history.AuditedCall;
 import org.kingcobra.cli.history.CallDecoder;
@@ -211,7 +211,7 @@ final class HistoryTables implements HistoryCommand.Tables {
                 Services.declarations(mount).stream()
                         .filter(each -> each.kind() == Declaration.Kind.MAP || each.kind() == Declaration.Kind.CELL)
                         .forEach(each -> writers.put(each.name(), writerOf(mount.name(), each, state.sequence())));
-                Services.entries(service)
+                StateEntry.allOf(service)
                         .forEach(entry -> writers.getOrDefault(entry.collection(), timer -> {})
                                 .accept(entry));
             }

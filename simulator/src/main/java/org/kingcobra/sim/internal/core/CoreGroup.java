@@ -21,6 +21,7 @@ import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
@@ -120,7 +121,7 @@ final class CoreGroup {
 
     BatchExecutor newExecutor(Genesis of) {
         List<Mount> mounts = TAGS.stream()
-                .map(tag -> new Mount(tag, "counter" + tag, Counter::new).withVersions(1, VERSIONS_MAX))
+                .map(tag -> Mounts.of(tag, "counter" + tag, Counter::new).withVersions(1, VERSIONS_MAX))
                 .toList();
         return BatchExecutor.upgradable(of, envelopes, mounts, rules, signatures)
                 .inHistory(keys.historyId());

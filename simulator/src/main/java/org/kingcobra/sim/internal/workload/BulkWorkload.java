@@ -5,6 +5,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Actor;
@@ -29,7 +30,7 @@ public final class BulkWorkload extends SingleServiceWorkload {
 
     @Override
     Mount mount() {
-        return new Mount(TextOperations.TAG, "bulk", state -> (command, context) -> reply(command));
+        return Mounts.of(TextOperations.TAG, "bulk", state -> (command, context) -> reply(command));
     }
 
     @Override

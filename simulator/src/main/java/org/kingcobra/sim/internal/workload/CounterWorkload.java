@@ -8,6 +8,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
@@ -34,7 +35,7 @@ public final class CounterWorkload extends SingleServiceWorkload {
 
     @Override
     Mount mount() {
-        return new Mount(TextOperations.TAG, "counter", CounterWorkload::service);
+        return Mounts.of(TextOperations.TAG, "counter", CounterWorkload::service);
     }
 
     @Override

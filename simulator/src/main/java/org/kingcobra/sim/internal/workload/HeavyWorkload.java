@@ -8,6 +8,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
@@ -44,7 +45,7 @@ public final class HeavyWorkload extends SingleServiceWorkload {
 
     @Override
     Mount mount() {
-        return new Mount(TextOperations.TAG, "heavy", HeavyWorkload::service);
+        return Mounts.of(TextOperations.TAG, "heavy", HeavyWorkload::service);
     }
 
     @Override

@@ -12,6 +12,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
@@ -39,7 +40,7 @@ public final class RegisterWorkload extends SingleServiceWorkload {
 
     @Override
     Mount mount() {
-        return new Mount(TextOperations.TAG, "register", RegisterService::new);
+        return Mounts.of(TextOperations.TAG, "register", RegisterService::new);
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -126,14 +127,14 @@ public final class UpgradeWorkload implements Workload {
 
         @Override
         public List<Mount> earlierMounts() {
-            return List.of(new Mount(TextOperations.TAG, "shop", space -> adding(space, "add")));
+            return List.of(Mounts.of(TextOperations.TAG, "shop", space -> adding(space, "add")));
         }
 
         @Override
         public List<Mount> mounts() {
             return List.of(
-                    new Mount(TextOperations.TAG, "shop", NewShop::new).withVersions(1, 2),
-                    new Mount(BILLING, "billing", space -> adding(space, "bill")));
+                    Mounts.of(TextOperations.TAG, "shop", NewShop::new).withVersions(1, 2),
+                    Mounts.of(BILLING, "billing", space -> adding(space, "bill")));
         }
 
         @Override

@@ -71,8 +71,7 @@ class BlameTest {
                                 Identities.wellKnown("replica " + replica).id(), replica, "", false),
                         Optional.of(operation),
                         ByteString.EMPTY,
-                        List.of(),
-                        Optional.of(Reply.DONE))));
+                        List.of())));
     }
 
     private boolean isOwed() {

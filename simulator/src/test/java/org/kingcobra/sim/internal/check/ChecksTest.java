@@ -277,8 +277,7 @@ class ChecksTest {
                 new ReplicaKey(Identities.wellKnown("replica " + replica).id(), replica, "", false),
                 Optional.of(operation),
                 ByteString.EMPTY,
-                List.of(),
-                Optional.of(Reply.DONE));
+                List.of());
     }
 
     @Test

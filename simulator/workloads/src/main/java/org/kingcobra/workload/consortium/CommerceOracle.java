@@ -22,6 +22,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.typed.StateEntry;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -375,7 +376,7 @@ final class CommerceOracle {
                     supply.providers().stream().sorted().toList());
         }
         InvariantViolationException.unless(
-                Services.entries(requireNonNull(
+                StateEntry.allOf(requireNonNull(
                                 testedGroup.state().activeServices().get(Court.NAME)))
                         .noneMatch(entry -> entry.collection().startsWith("warranties")
                                 && entry.value().equals(0L)),
@@ -383,7 +384,7 @@ final class CommerceOracle {
                 "the court keeps a sum without warranties");
         InvariantViolationException.unless(
                 market.sales.values().stream().anyMatch(sale -> sale.stage() == ModelSales.SaleStage.DISPUTED)
-                        || Services.entries(requireNonNull(
+                        || StateEntry.allOf(requireNonNull(
                                         testedGroup.state().activeServices().get(Court.NAME)))
                                 .noneMatch(entry -> entry.collection().equals("fees")),
                 BOUNDED_RESOURCES,

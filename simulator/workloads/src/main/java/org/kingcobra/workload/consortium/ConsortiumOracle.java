@@ -51,6 +51,7 @@ import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.typed.StateEntry;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
@@ -60,7 +61,6 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.check.InvariantId;
@@ -262,12 +262,12 @@ final class ConsortiumOracle {
                         drafts.get(id, version).orElseThrow()))
                 .toList();
         InvariantViolationException.unless(
-                Services.entries(service)
+                StateEntry.allOf(service)
                                 .filter(entry -> entry.collection().equals(Book.DRAFTS.mapName()))
                                 .limit(expected.size())
                                 .toList()
                                 .equals(expected)
-                        && Services.timers(service).stream()
+                        && StateEntry.timersOf(service).stream()
                                         .filter(entry -> entry.value() instanceof Reminder)
                                         .count()
                                 == model.timers.ids().size(),

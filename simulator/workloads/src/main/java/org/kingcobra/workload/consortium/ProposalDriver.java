@@ -18,6 +18,7 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -109,7 +110,7 @@ record ProposalDriver(GroupDriver group, PartyTraffic business) {
     }
 
     /** Lets shipped code such as {@code GroupAuthority} call the simulated group. It orders each request, and waits in virtual time. */
-    private record BlockingClient(GroupDriver group, Identity signer) implements Client {
+    private record BlockingClient(GroupDriver group, Identity signer) implements UntypedClient {
         @Override
         public ClientId id() {
             return signer.id();

@@ -118,7 +118,7 @@ final class RelayChecks implements ReplicaKeys {
                 file -> ProofFile.verify(file, group.initialConfig().chain()).toOptional());
         InvariantViolationException.unless(
                 proven.orElse(null) instanceof Proven.Answered answered
-                        && answered.request().equals(envelope.operations().get(0))
+                        && new RequestedOperation(answered.service(), answered.payload()).equals(envelope.operations().get(0))
                         && group.oracle.replyTo(answered.operation()).equals(Optional.of(answered.reply()))
                         && answered.historyId().equals(group.historyId())
                         && answered.agreedTimeMicros()
