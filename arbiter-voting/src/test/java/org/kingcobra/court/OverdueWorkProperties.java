@@ -20,12 +20,12 @@ import net.jqwik.api.Tag;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -133,7 +133,7 @@ class OverdueWorkProperties {
                     0,
                     Services.mount("shop", this::defineShop),
                     Services.mount("audit", this::defineAudit),
-                    new Mount(900, "alarm", Alarm::new));
+                    Mounts.of(900, "alarm", Alarm::new));
             seller = court.seller("seller", 1_000);
             Party buyer = court.member("buyer", 1_000);
             SplittableRandom random = new SplittableRandom(seed);

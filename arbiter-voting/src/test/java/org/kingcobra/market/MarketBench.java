@@ -21,7 +21,6 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.StakeRegistry;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -29,6 +28,7 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -98,7 +98,7 @@ final class MarketBench {
         Map<ClientId, Long> stakes = new TreeMap<>();
         return new MarketBench(
                 ServiceHarness.with(
-                        new Mount(1, "stakes", state -> new Stakes(stakes, new TreeSet<>())),
+                        Mounts.of(1, "stakes", state -> new Stakes(stakes, new TreeSet<>())),
                         Ledger.mount(money),
                         MarketService.mount(AUTHORITY.id()),
                         IdempotencyService.mount(),

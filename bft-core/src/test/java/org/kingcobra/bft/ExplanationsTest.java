@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,7 @@ class ExplanationsTest {
     }
 
     private static Reply execute(Command<?> command) {
-        return group().client("a").execute(NamedRequest.TAG, NamedRequest.payloadOf(command));
+        return untyped(group().client("a")).execute(NamedRequest.TAG, NamedRequest.payloadOf(command));
     }
 
     @Test

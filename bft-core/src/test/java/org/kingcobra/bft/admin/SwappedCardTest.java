@@ -3,6 +3,7 @@ package org.kingcobra.bft.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -80,7 +81,7 @@ class SwappedCardTest {
     }
 
     private Reply send(String party, Command command) {
-        return group.client(party).execute(AuthorityCommands.TAG, command.in(0));
+        return untyped(group.client(party)).execute(AuthorityCommands.TAG, command.in(0));
     }
 
     private ByteString proof(Identity key) {

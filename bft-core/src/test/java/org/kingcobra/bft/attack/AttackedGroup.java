@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -120,7 +121,7 @@ final class AttackedGroup extends LoopbackGroup {
     }
 
     void work(String line) {
-        assertEquals(Reply.done("" + acknowledged.size()), client.execute(Chronicle.TAG, Chronicle.line(line)));
+        assertEquals(Reply.done("" + acknowledged.size()), untyped(client).execute(Chronicle.TAG, Chronicle.line(line)));
         acknowledged.add(line);
     }
 

@@ -3,6 +3,7 @@ package org.kingcobra.bft.attack;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
@@ -17,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkRead;
@@ -54,7 +55,7 @@ class LargeReadsIT {
     @BeforeAll
     void start(@TempDir Path folder) throws InterruptedException {
         group = LoopbackGroup.in(folder)
-                .start(new Mount(TAG, "pages", space -> new Pages()))
+                .start(Mounts.of(TAG, "pages", space -> new Pages()))
                 .awaitReady();
         client = group.client(Identities.generate());
     }
@@ -111,7 +112,7 @@ class LargeReadsIT {
                 ask(other, round, "read");
                 assertTrue(answer(other).hasResult());
             }
-            assertEquals(LARGEST, client.read(TAG, ByteString.EMPTY));
+            assertEquals(LARGEST, untyped(client).read(TAG, ByteString.EMPTY));
             assertTrue(runs.contains("unread") && runs.count("unread") <= 20, runs::toString);
         }
     }

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
@@ -151,7 +152,7 @@ class OpenFilesIT {
                         return next.refusal().startsWith("too many client connections");
                     });
             for (int i = 0; i < 2 * config.rules().checkpointInterval(); i++) {
-                honest.execute(Chronicle.TAG, Chronicle.line("line")).orThrow();
+                untyped(honest).execute(Chronicle.TAG, Chronicle.line("line")).orThrow();
             }
         } finally {
             replica.destroyForcibly().waitFor();

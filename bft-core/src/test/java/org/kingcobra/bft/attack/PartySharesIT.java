@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.Iterables;
 import com.google.common.io.Closer;
@@ -28,7 +29,6 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Consortium;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.PartyCard;
@@ -121,7 +121,7 @@ class PartySharesIT {
     void aSuspendedPartyLosesItsConnectionsAndBackupsUntilTheSuspensionIsLifted() {
         Identity key = newClients("delta", 1).get(0);
         Client running = group.client(key);
-        FaultRecord.read(running);
+        running.faultRecord();
         await().atMost(LoopbackGroup.WAIT)
                 .until(() ->
                         Clients.status(group.config, Identities.wellKnown("acme"), LoopbackGroup.WAIT)
@@ -139,13 +139,13 @@ class PartySharesIT {
         Intruder ownKey = connect(Identities.wellKnown("delta"));
         await().atMost(LoopbackGroup.WAIT).until(() -> answered(ownKey, 1) == 0);
         await().atMost(LoopbackGroup.WAIT)
-                .until(() -> running.submitRead(1, ByteString.EMPTY)
+                .until(() -> untyped(running).submitRead(1, ByteString.EMPTY)
                         .handle((reply, failure) -> failure != null)
                         .completeOnTimeout(false, 1, TimeUnit.SECONDS)
                         .join());
         try (Client late = Clients.connect(group.config, key)) {
             for (Client client : List.of(late, running)) {
-                String message = String.valueOf(assertThrows(RuntimeException.class, () -> FaultRecord.read(client)));
+                String message = String.valueOf(assertThrows(RuntimeException.class, () -> client.faultRecord()));
                 assertTrue(message.contains("party is suspended"), message);
             }
         }
@@ -153,7 +153,7 @@ class PartySharesIT {
         decide(authority -> authority.liftSuspension("delta"), "delta", "acme", "bolt");
         await().atMost(LoopbackGroup.WAIT)
                 .ignoreException(ClientNotPermittedException.class)
-                .untilAsserted(() -> FaultRecord.read(running));
+                .untilAsserted(() -> running.faultRecord());
     }
 
     private void decide(Consumer<GroupAuthority> change, String first, String second, String last) {

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.Lists;
 import com.google.common.io.Closer;
@@ -341,7 +342,7 @@ class SocketAttacksIT {
                 AuthorityCommands.resume().in(0),
                 CoreCommands.endorse(Digest.ZERO.bytes()),
                 CoreCommands.clockReading(Long.MAX_VALUE))) {
-            assertFalse(group.client.execute(CoreCommands.TAG, junk).effective());
+            assertFalse(untyped(group.client).execute(CoreCommands.TAG, junk).effective());
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
@@ -76,7 +77,7 @@ class UntrustedClientsIT {
         Identity outsider = Identities.generate();
         try (Client client = Clients.connect(config, outsider)) {
             var refusal = assertThrows(
-                    ClientNotPermittedException.class, () -> client.execute(Chronicle.TAG, Chronicle.time()));
+                    ClientNotPermittedException.class, () -> untyped(client).execute(Chronicle.TAG, Chronicle.time()));
             assertTrue(String.valueOf(refusal.getMessage())
                     .matches("(?s).*" + outsider.id().abbreviated() + ".*consent.*govern permit.*"));
             assertThrows(ClientNotPermittedException.class, client::awaitConnected);
@@ -86,7 +87,7 @@ class UntrustedClientsIT {
         }
         authority.permit(outsider);
         try (Client client = Clients.connect(config, outsider)) {
-            assertTrue(client.execute(Chronicle.TAG, Chronicle.time()).isDone());
+            assertTrue(untyped(client).execute(Chronicle.TAG, Chronicle.time()).isDone());
         }
     }
 
@@ -112,7 +113,7 @@ class UntrustedClientsIT {
         assertBannedFor(listed(), envelope(victim));
         assertBannedFor(listed(), envelope(SocketAttacks.impostor(victim.id())));
         assertTrue(isAccepted(victim, Lane.CLIENT_LANE));
-        admin.execute(Chronicle.TAG, Chronicle.time()).orThrow();
+        untyped(admin).execute(Chronicle.TAG, Chronicle.time()).orThrow();
         assertEquals(List.of(), replica.inspect(Chronicle.class, Chronicle::lines));
     }
 

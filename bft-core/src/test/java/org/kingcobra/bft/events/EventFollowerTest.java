@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -254,7 +255,7 @@ class EventFollowerTest {
 
         ByteString first = RecordCodec.of(ReadEvents.class)
                 .encode(new ReadEvents(ReadEvents.Start.OLDEST, ReadEvents.Position.START, List.of("Written")));
-        ByteString answer = client().read(
+        ByteString answer = untyped(client()).read(
                         NamedRequest.TAG, new NamedRequest(ReadEvents.nameFor(Diary.NAME), first).encode())
                 .orThrow()
                 .result();

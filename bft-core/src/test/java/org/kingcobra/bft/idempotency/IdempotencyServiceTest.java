@@ -31,6 +31,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.idempotency.IdempotencyService.Withdraw;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
@@ -45,7 +46,7 @@ class IdempotencyServiceTest {
     private static final long BUDGET_BYTES = 30_000;
 
     /** It counts, and appends the payload to its answer. */
-    private static final Mount COUNTER = new Mount(1, "counter", space -> {
+    private static final Mount COUNTER = Mounts.of(1, "counter", space -> {
         ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
         return (command, context) -> {
             count.set(count.get() + 1);
@@ -251,7 +252,7 @@ class IdempotencyServiceTest {
     }
 
     private static ServiceHarness unjournaled(Service service) {
-        Mount mount = new Mount(1, "unjournaled", space -> {
+        Mount mount = Mounts.of(1, "unjournaled", space -> {
             space.whole("state", () -> ByteString.EMPTY, state -> {});
             return service;
         });

@@ -20,6 +20,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ResultForgottenException;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
@@ -105,7 +106,7 @@ class RequestIdsTest {
     @ValueSource(booleans = {false, true})
     void aRefusalWhoseReplyIsForgottenIsStillARefusal(boolean waits) {
         AtomicBoolean forgets = new AtomicBoolean(true);
-        Client forgetful = Reflection.newProxy(Client.class, (proxy, method, arguments) -> {
+        Client forgetful = Reflection.newProxy(UntypedClient.class, (proxy, method, arguments) -> {
             Object reply = method.invoke(alice, arguments);
             if (!forgets.getAndSet(false)) {
                 return reply;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
@@ -49,6 +50,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.internal.util.CallFuture;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.testing.LoopbackGroup;
@@ -166,11 +168,11 @@ class RequestMetricsTest {
         ByteString garbage = ByteString.copyFromUtf8("~~~");
         for (int i = 0; i < 3; i++) {
             ByteString invented = new NamedRequest("Invented" + i, garbage).encode();
-            client.execute(NamedRequest.TAG, invented);
-            client.read(NamedRequest.TAG, invented);
+            untyped(client).execute(NamedRequest.TAG, invented);
+            untyped(client).read(NamedRequest.TAG, invented);
             client.call(new ExecuteOnce("id" + i, NamedRequest.TAG, invented));
-            client.execute(7_000 + i, garbage);
-            client.execute(NamedRequest.TAG, new NamedRequest("Share", garbage).encode());
+            untyped(client).execute(7_000 + i, garbage);
+            untyped(client).execute(NamedRequest.TAG, new NamedRequest("Share", garbage).encode());
         }
         assertEquals(3L, counts("kingcobra.requests").get("command cake Share invalid"));
         counts("kingcobra.requests").keySet().forEach(labels -> assertTrue(labels.endsWith(" invalid"), labels));
@@ -183,7 +185,7 @@ class RequestMetricsTest {
         client.close();
         for (int i = 0; i < 300; i++) {
             ByteString invented = new NamedRequest("Invented" + i, ByteString.EMPTY).encode();
-            assertThrows(GroupClosedException.class, () -> client.execute(NamedRequest.TAG, invented));
+            assertThrows(GroupClosedException.class, () -> untyped(client).execute(NamedRequest.TAG, invented));
         }
         assertEquals(200L, counts("kingcobra.client.requests").get("command (unknown) (unknown) not_sent"));
     }
@@ -224,7 +226,7 @@ class RequestMetricsTest {
             outcome.accept(withdrawn);
             CallFuture.cancelWith(pending.get(0), withdrawn);
         }));
-        Client silent = Reflection.newProxy(Client.class, (proxy, method, arguments) -> pending.get(0));
+        Client silent = Reflection.newProxy(UntypedClient.class, (proxy, method, arguments) -> pending.get(0));
 
         assertTrue(ClientObservations.observe(silent, observations)
                 .submit(new Share(1))

@@ -37,6 +37,7 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.QueueHead;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Chains of timers and backlogs, in a harness and in a group. */
@@ -196,7 +197,7 @@ class DueWorkTest {
 
     @Test
     void aServiceThatFailsToNameItsDueTimeIsReportedAndHoldsUpNoOther() {
-        Mount broken = new Mount(1, "broken", space -> new Service() {
+        Mount broken = Mounts.of(1, "broken", space -> new Service() {
             @Override
             public Reply apply(Ordered command, Context context) {
                 return Reply.DONE;
@@ -219,7 +220,7 @@ class DueWorkTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aServiceThatDoesNotDoItsDueWorkHoldsUpNoOther(boolean isThrowing) {
-        ServiceHarness harness = ServiceHarness.with(meter, new Mount(1, "stuck", space -> new Service() {
+        ServiceHarness harness = ServiceHarness.with(meter, Mounts.of(1, "stuck", space -> new Service() {
             @Override
             public Reply apply(Ordered command, Context context) {
                 return Reply.DONE;

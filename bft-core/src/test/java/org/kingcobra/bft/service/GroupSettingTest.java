@@ -3,6 +3,7 @@ package org.kingcobra.bft.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ class GroupSettingTest {
     }
 
     private static Reply change(ServiceHarness group, String client, String name, String value) {
-        return group.client(client).execute(NamedRequest.TAG, new ChangeSetting(name, value).requestTo("shop"));
+        return untyped(group.client(client)).execute(NamedRequest.TAG, new ChangeSetting(name, value).requestTo("shop"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.kingcobra.bft.service;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import java.time.Duration;
 import java.util.ServiceConfigurationError;
@@ -113,6 +114,6 @@ class MissingClassTest {
     void aConstructorThatMeetsItDoesNotMakeTheRequestMalformed() {
         NamedRequest request =
                 new NamedRequest("Checked", RecordCodec.of(Boolean.class).encode(true));
-        assertStops(() -> client.execute(NamedRequest.TAG, request.encode()));
+        assertStops(() -> untyped(client).execute(NamedRequest.TAG, request.encode()));
     }
 }

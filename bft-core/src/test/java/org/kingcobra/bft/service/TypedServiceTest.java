@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -227,7 +228,7 @@ class TypedServiceTest {
         assertTrue(assertThrows(IllegalStateException.class, () -> alice.call(new Sneak()))
                 .toString()
                 .contains("balances"));
-        assertTrue(alice.read(NamedRequest.TAG, NamedRequest.payloadOf(new Credit("bob", 1)))
+        assertTrue(untyped(alice).read(NamedRequest.TAG, NamedRequest.payloadOf(new Credit("bob", 1)))
                 .is(CoreStatus.NOT_READABLE));
     }
 

@@ -3,6 +3,7 @@ package org.kingcobra.bft.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 import static org.kingcobra.bft.verify.SampleReceipts.QUORUM;
 
 import com.google.protobuf.ByteString;
@@ -56,7 +57,7 @@ class CoseToolsIT {
                         GroupOptions.DEFAULT.withGenesis(Replies.GENESIS.nonce(), Replies.REPLICAS),
                         Chronicle.MOUNT);
                 Client client = group.client(SampleReceipts.ALICE)) {
-            add("real", client.receipt(Chronicle.TAG, Chronicle.line("first")).file(), "3 of 4 replicas signed: valid");
+            add("real", untyped(client).receipt(Chronicle.TAG, Chronicle.line("first")).file(), "3 of 4 replicas signed: valid");
         }
         addForgeries();
 

@@ -25,6 +25,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
@@ -135,7 +136,7 @@ class ChannelsTest {
 
     /** Every collection of the service, but for its retained events and the numbers of the last epoch and timer, which are never used again. */
     private java.util.SortedMap<String, List<Page>> contents() {
-        var contents = rig.harness.snapshot().byCollection();
+        var contents = rig.harness.unwrap(BatchExecutor.class).snapshot().byCollection();
         contents.keySet()
                 .removeIf(name -> !name.startsWith(FusionService.NAME + "/")
                         || name.contains("/$event")

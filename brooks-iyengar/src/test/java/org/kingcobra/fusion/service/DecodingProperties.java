@@ -126,7 +126,7 @@ class DecodingProperties {
     @Property(tries = 100)
     void aDamagedSnapshotIsRestoredOrMalformed(@ForAll @IntRange(max = 100_000) int place, @ForAll byte value) {
         FusionRig busy = busyRig();
-        StateImage state = busy.harness.snapshot();
+        StateImage state = busy.harness.unwrap(BatchExecutor.class).snapshot();
         List<Page> pages = new ArrayList<>(state.pages());
         byte[] bytes = pages.get(place % pages.size()).bytes().toByteArray();
         bytes[place % bytes.length] = value;

@@ -19,6 +19,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
@@ -105,7 +106,7 @@ class ReplayProperties {
 
     /** The entry of a later round that is still open is charged to the sensor that came first. */
     private static SortedMap<String, List<Page>> withoutCharges(FusionRig rig) {
-        var contents = rig.harness.snapshot().byCollection();
+        var contents = rig.harness.unwrap(BatchExecutor.class).snapshot().byCollection();
         contents.keySet()
                 .removeIf(name -> !name.startsWith(FusionService.NAME + "/")
                         || name.endsWith("/open-rounds")
@@ -143,14 +144,14 @@ class ReplayProperties {
         run(restored, scenario.phases, 1);
         assertEquals(original.harness.stateRoots(), restored.harness.stateRoots());
         assertEquals(original.harness.chainHead(), restored.harness.chainHead());
-        assertEquals(original.harness.snapshot(), restored.harness.snapshot());
+        assertEquals(original.harness.unwrap(BatchExecutor.class).snapshot(), restored.harness.unwrap(BatchExecutor.class).snapshot());
     }
 
     @Property(tries = 40)
     void nothingIsKeptOfARoundThatIsClosed(@ForAll("scenarios") Scenario scenario) {
         FusionRig rig = rig(scenario);
         run(rig, scenario.phases, 0);
-        var state = rig.harness.snapshot().byCollection();
+        var state = rig.harness.unwrap(BatchExecutor.class).snapshot().byCollection();
         for (String collection : List.of("open-rounds", "deadlines", "$timers")) {
             assertEquals(List.of(), state.get(FusionService.NAME + "/" + collection), collection);
         }

@@ -37,7 +37,6 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.ClientId;
@@ -204,7 +203,7 @@ class JavaUpgradeIT {
         await().until(() -> replicas.stream().allMatch(ReplicaProcess::isReady));
         assertTrue(run("govern", "set").contains("javaRelease=25"));
         System.out.print(run("status", "--wait=" + WAIT.toSeconds()));
-        assertEquals(List.of(), FaultRecord.read(client("authority")).convictions());
+        assertEquals(List.of(), client("authority").faultRecord().convictions());
         clients.values().forEach(client -> assertEquals(List.of(), client.faults()));
     }
 

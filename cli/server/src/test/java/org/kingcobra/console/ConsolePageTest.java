@@ -3,6 +3,7 @@ package org.kingcobra.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import org.kingcobra.bft.ClientRequests;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.Reply;
@@ -31,6 +31,7 @@ import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.Split;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -187,7 +188,7 @@ class ConsolePageTest {
 
     @Test
     void aGroupWithoutCourtLedgerAndFusionStillHasAPage() {
-        Client client = ServiceHarness.with(new Mount(1, "echo", space -> (command, context) -> Reply.done("")))
+        Client client = ServiceHarness.with(Mounts.of(1, "echo", space -> (command, context) -> Reply.done("")))
                 .client("reader");
         ConsolePage.Section extra =
                 new ConsolePage.Section("x", "Extra", "", Html.table(List.of("a"), List.of(List.of("<b>"))));
@@ -311,7 +312,7 @@ class ConsolePageTest {
         Client acme = group.client("acme");
         assertLacks(partyPage(acme, false), "id='proposals'");
         new GroupAuthority(acme).permit(ServiceHarness.identity("clerk"));
-        group.client("bolt")
+        untyped(group.client("bolt"))
                 .execute(NamedRequest.TAG, new ChangeSetting("shop.motto", ConsoleTown.HOSTILE).requestTo("shop"));
 
         String page = partyPage(acme, true);

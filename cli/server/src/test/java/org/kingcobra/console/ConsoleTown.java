@@ -23,6 +23,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
@@ -229,7 +230,7 @@ public final class ConsoleTown {
     /** A client that counts its queries. */
     static Client counting(Client direct, AtomicInteger queries) {
         return (Client) Proxy.newProxyInstance(
-                Client.class.getClassLoader(), new Class<?>[] {Client.class}, (proxy, method, arguments) -> {
+                Client.class.getClassLoader(), new Class<?>[] {UntypedClient.class}, (proxy, method, arguments) -> {
                     if (method.isDefault()) {
                         return InvocationHandler.invokeDefault(proxy, method, arguments);
                     }

@@ -2,6 +2,7 @@ package org.kingcobra.sim.live;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -204,7 +205,7 @@ class FaultyReplicasIT {
         Set<Integer> counts = new TreeSet<>();
         for (int asked = 0; counts.size() < answers; ) {
             for (; inFlight.size() < IN_FLIGHT && asked < answers; asked++) {
-                inFlight.add(client.submit(Mount.STATE_MACHINE_TAG, ByteString.EMPTY));
+                inFlight.add(untyped(client).submit(Mount.STATE_MACHINE_TAG, ByteString.EMPTY));
             }
             long sinceNanos = System.nanoTime();
             int count = Integer.parseInt(inFlight.remove().join().text());

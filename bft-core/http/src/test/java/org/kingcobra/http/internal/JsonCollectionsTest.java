@@ -1,6 +1,7 @@
 package org.kingcobra.http.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
@@ -49,7 +50,7 @@ class JsonCollectionsTest {
                 .orElseThrow()
                 .type();
 
-        ByteString answer = client.submit(NamedRequest.TAG, NamedRequest.payloadOf(new Announce(rooms)))
+        ByteString answer = untyped(client).submit(NamedRequest.TAG, NamedRequest.payloadOf(new Announce(rooms)))
                 .join()
                 .result();
         assertEquals(json, new JsonDecoder(schema).decode(type, answer));

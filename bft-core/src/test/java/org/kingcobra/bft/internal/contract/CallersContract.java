@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -54,7 +55,7 @@ abstract class CallersContract extends FaultyReplicaContract {
         private final AtomicBoolean stillInterrupted = new AtomicBoolean();
 
         Caller(Client client, String line) {
-            super(() -> client.execute(Chronicle.TAG, Chronicle.line(line)));
+            super(() -> untyped(client).execute(Chronicle.TAG, Chronicle.line(line)));
             setUncaughtExceptionHandler((thread, thrown) -> {
                 told.set(thrown);
                 stillInterrupted.set(Thread.currentThread().isInterrupted());
@@ -80,8 +81,8 @@ abstract class CallersContract extends FaultyReplicaContract {
             List<CompletableFuture<Reply>> second = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 Client client = contract.client();
-                second.add(client.submit(Chronicle.TAG, Chronicle.line("one " + i))
-                        .thenApply(one -> client.execute(Chronicle.TAG, Chronicle.time())));
+                second.add(untyped(client).submit(Chronicle.TAG, Chronicle.line("one " + i))
+                        .thenApply(one -> untyped(client).execute(Chronicle.TAG, Chronicle.time())));
             }
             ContractGroup.awaitAll(second);
             second.forEach(reply -> assertEquals("1000000", reply.join().text()));
@@ -93,8 +94,8 @@ abstract class CallersContract extends FaultyReplicaContract {
         ClientOptions together = ClientOptions.DEFAULT.withLinger(Duration.ofMillis(100));
         try (ContractGroup contract = start(engine().withClient(together));
                 Client client = contract.client()) {
-            CompletableFuture<Reply> one = client.submit(Chronicle.TAG, Chronicle.line("one"));
-            CompletableFuture<Reply> two = client.submit(Chronicle.TAG, Chronicle.line("two"));
+            CompletableFuture<Reply> one = untyped(client).submit(Chronicle.TAG, Chronicle.line("one"));
+            CompletableFuture<Reply> two = untyped(client).submit(Chronicle.TAG, Chronicle.line("two"));
             CompletableFuture<Reply> last = one.thenApply(reply -> two.join());
             ContractGroup.awaitAll(List.of(last));
             assertEquals("1", last.join().text());
@@ -126,7 +127,7 @@ abstract class CallersContract extends FaultyReplicaContract {
         try (ContractGroup contract = start(engine().withClient(oneByOne), gate);
                 Client client = contract.client()) {
             gate.shut.set(true);
-            CompletableFuture<Reply> first = client.submit(Chronicle.TAG, Chronicle.line("first"));
+            CompletableFuture<Reply> first = untyped(client).submit(Chronicle.TAG, Chronicle.line("first"));
             await(gate.reached);
             Caller caller = new Caller(client, "never");
             caller.awaitWaiting();
@@ -144,7 +145,7 @@ abstract class CallersContract extends FaultyReplicaContract {
         ContractGroup contract = start();
         boolean stillInterrupted = Thread.interrupted();
         try (Client client = contract.client()) {
-            client.execute(Chronicle.TAG, Chronicle.line("alive"));
+            untyped(client).execute(Chronicle.TAG, Chronicle.line("alive"));
         }
         Thread.currentThread().interrupt();
         contract.close();
@@ -157,7 +158,7 @@ abstract class CallersContract extends FaultyReplicaContract {
         List<Thread> before = threads();
         ContractGroup one = start();
         CompletableFuture<Void> closed =
-                one.client().submit(Chronicle.TAG, Chronicle.line("the end")).thenRun(one::close);
+                untyped(one.client()).submit(Chronicle.TAG, Chronicle.line("the end")).thenRun(one::close);
         ContractGroup other = start();
         other.group.onStop(stop -> other.close());
         other.crash(0);
@@ -175,14 +176,14 @@ abstract class CallersContract extends FaultyReplicaContract {
                 if (lines == 6 && contract.group.guarantees().crashes() > 0) {
                     contract.crash(replicas() - 1);
                 }
-                writer.execute(Chronicle.TAG, Chronicle.line("line " + lines));
-                assertEquals(Reply.done(Integer.toString(lines)), reader.read(Chronicle.TAG, ByteString.EMPTY));
+                untyped(writer).execute(Chronicle.TAG, Chronicle.line("line " + lines));
+                assertEquals(Reply.done(Integer.toString(lines)), untyped(reader).read(Chronicle.TAG, ByteString.EMPTY));
                 assertEquals(
                         Reply.done(Integer.toString(lines)),
-                        reader.submitRead(Chronicle.TAG, orderedQuery).join());
+                        untyped(reader).submitRead(Chronicle.TAG, orderedQuery).join());
             }
-            assertTrue(reader.read(77, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
-            assertTrue(reader.read(77, orderedQuery).is(CoreStatus.UNKNOWN_SERVICE));
+            assertTrue(untyped(reader).read(77, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
+            assertTrue(untyped(reader).read(77, orderedQuery).is(CoreStatus.UNKNOWN_SERVICE));
             assertOneHistory(contract, 10);
         }
     }
@@ -194,7 +195,7 @@ abstract class CallersContract extends FaultyReplicaContract {
                 Client reader = contract.client()) {
             long before = contract.settled().get(0).sequence();
             for (int i = 0; i < 20; i++) {
-                reader.read(Chronicle.TAG, ByteString.EMPTY).orThrow();
+                untyped(reader).read(Chronicle.TAG, ByteString.EMPTY).orThrow();
             }
             assertEquals(engine().engine().isEmpty(), contract.settled().get(0).sequence() - before < 20);
         }

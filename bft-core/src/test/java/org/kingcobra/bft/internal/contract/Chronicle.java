@@ -9,6 +9,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
@@ -19,7 +20,7 @@ import org.kingcobra.bft.state.StateSpace;
 public final class Chronicle implements Service {
     public static final int TAG = 3;
     public static final String TOPIC = "chronicle";
-    public static final Mount MOUNT = new Mount(TAG, "chronicle", Chronicle::new);
+    public static final Mount MOUNT = Mounts.of(TAG, "chronicle", Chronicle::new);
 
     private final ReplicatedMap<Long, String> lines;
 

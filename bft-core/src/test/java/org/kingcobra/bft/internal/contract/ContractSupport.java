@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.contract;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -74,7 +75,7 @@ public abstract class ContractSupport {
     }
 
     public static String agreedTime(Client client) {
-        return client.execute(Chronicle.TAG, Chronicle.time()).text();
+        return untyped(client).execute(Chronicle.TAG, Chronicle.time()).text();
     }
 
     public static List<CompletableFuture<Reply>> load(ContractGroup contract, int clients) {
@@ -83,7 +84,7 @@ public abstract class ContractSupport {
         all.parallelStream().forEach(client -> {
             for (int i = 0; i < OPERATIONS; i++) {
                 replies.add(
-                        client.submit(Chronicle.TAG, Chronicle.line(client.id().abbreviated() + " " + i)));
+                        untyped(client).submit(Chronicle.TAG, Chronicle.line(client.id().abbreviated() + " " + i)));
             }
         });
         return replies;

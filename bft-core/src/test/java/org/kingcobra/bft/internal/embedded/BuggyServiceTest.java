@@ -27,6 +27,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Counter;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
+import org.kingcobra.bft.internal.untyped.Mounts;
 
 /** A bug in a service, or a start that fails, costs a group in a folder no answered command. */
 @Tag("full")
@@ -119,7 +120,7 @@ class BuggyServiceTest {
     @Test
     void otherServicesAreRefusedEvenBeforeTheFirstSnapshot() {
         count(Counter::new, 3);
-        Mount other = new Mount(Mount.FIRST_TAG, "other", space -> (command, context) -> Reply.DONE);
+        Mount other = Mounts.of(Mount.FIRST_TAG, "other", space -> (command, context) -> Reply.DONE);
 
         assertThrows(
                 GroupStartException.class,

@@ -25,6 +25,7 @@ import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.verify.OfflineVerifier;
 
@@ -36,7 +37,7 @@ class ConvictionsIT {
             .withClient(ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(1)));
 
     /** A command lists the ids of the replicas that answer it wrongly. A replica knows its id by its thread. */
-    private static final Mount FLAKY = new Mount(Mount.STATE_MACHINE_TAG, "flaky", space -> (command, context) -> {
+    private static final Mount FLAKY = Mounts.of(Mount.STATE_MACHINE_TAG, "flaky", space -> (command, context) -> {
         String id = Thread.currentThread().getName().replaceAll("\\D", "");
         return Reply.done(command.payload().toStringUtf8().contains(id) ? "wrong" : "right");
     });
@@ -51,7 +52,7 @@ class ConvictionsIT {
                 .until(
                         () -> {
                             assertEquals("right", client.execute("nobody").text());
-                            return FaultRecord.read(client);
+                            return client.faultRecord();
                         },
                         condition);
     }
@@ -71,7 +72,7 @@ class ConvictionsIT {
             assertEquals(List.of(3, Optional.of(4)), List.of(first.replica(), first.replacedBy()));
             assertEquals(
                     Optional.of(first.key()),
-                    new OfflineVerifier(group.genesis()).signer(FaultRecord.readEvidence(alice, first)));
+                    new OfflineVerifier(group.genesis()).signer(alice.evidenceOf(first)));
             await("replica 3 to retire", () -> !group.status(3).running());
 
             for (int id : List.of(0, 1, 2, 4)) {
@@ -79,7 +80,7 @@ class ConvictionsIT {
                 awaitRecord(alice, found -> found.convictedVoters().contains(id));
                 awaitRepair(group, alice, id);
             }
-            record = FaultRecord.read(alice);
+            record = alice.faultRecord();
             assertEquals(List.of(0, 1, 2, 4), record.convictedVoters());
             assertEquals(List.of(5), record.standbys());
             assertEquals(
@@ -98,7 +99,7 @@ class ConvictionsIT {
             assertFalse(isSkipped(awaitRecord(alice, found -> isSkipped(found, 2)), 0));
             authority.resume();
             assertEquals(List.of(0, 1, 4, 5), authority.awaitVoting(5).voters());
-            assertEquals(Optional.empty(), FaultRecord.read(alice).advice());
+            assertEquals(Optional.empty(), alice.faultRecord().advice());
         }
     }
 

@@ -32,6 +32,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.backup.BackupFile;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FileTrees;
@@ -260,7 +261,7 @@ class EmbeddedBackupsTest {
     }
 
     private static Mount answering(String answer) {
-        return new Mount(1, "echo", space -> (command, context) -> Reply.done(answer));
+        return Mounts.of(1, "echo", space -> (command, context) -> Reply.done(answer));
     }
 
     @Test
@@ -269,7 +270,7 @@ class EmbeddedBackupsTest {
 
         assertTrue(String.valueOf(assertThrows(
                                 IOException.class,
-                                () -> recover(new Mount(1, "other", space -> (command, context) -> Reply.DONE)))
+                                () -> recover(Mounts.of(1, "other", space -> (command, context) -> Reply.DONE)))
                         .getMessage())
                 .contains("chronicle"));
     }

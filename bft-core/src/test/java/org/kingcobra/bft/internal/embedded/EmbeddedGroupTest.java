@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
@@ -49,7 +50,7 @@ class EmbeddedGroupTest {
                 Client client = group.client(Identities.generate())) {
             List<CompletableFuture<Reply>> replies = new ArrayList<>();
             for (int i = 0; i < 10_000; i++) {
-                replies.add(client.submit(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("1")));
+                replies.add(untyped(client).submit(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("1")));
             }
             replies.forEach(CompletableFuture::join);
             assertEquals("10000", client.execute("0").text());

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaFault;
@@ -77,7 +77,7 @@ class FalseAnswerFormsTest {
         try (ReplicaGroup group = GroupLauncher.embedded(4, options, direct -> new FalseLinks(direct, form, faulty));
                 Client client = group.client(alice);
                 Client observer = group.client(Identities.generate())) {
-            Reply reply = client.read(AuthorityCommands.TAG, AuthorityCommands.faultRecord());
+            Reply reply = untyped(client).read(AuthorityCommands.TAG, AuthorityCommands.faultRecord());
 
             assertEquals(form.counts && faulty.size() > 1, reply.result().equals(FALSE_RESULT));
             List<Integer> convicted = form.convicts ? faulty : List.of();
@@ -86,7 +86,7 @@ class FalseAnswerFormsTest {
                         .map(ReplicaFault::replica)
                         .toList()
                         .containsAll(faulty));
-                assertEquals(convicted, FaultRecord.read(observer).convictedVoters());
+                assertEquals(convicted, observer.faultRecord().convictedVoters());
             });
             assertTrue(
                     client.faults().stream().allMatch(fault -> !fault.isProof() || faulty.contains(fault.replica())),

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.embedded;
 
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -40,7 +42,7 @@ public final class GroupProcess {
         for (long i = 0; true; i++) {
             room.acquireUninterruptibly();
             String line = run + "." + i;
-            var unused = clients.get((int) (i % CLIENTS))
+            var unused = untyped(clients.get((int) (i % CLIENTS)))
                     .submit(Chronicle.TAG, Chronicle.line(line))
                     .thenAccept(reply -> System.out.println(ACKNOWLEDGED + line + ";"))
                     .whenComplete((done, failed) -> room.release());

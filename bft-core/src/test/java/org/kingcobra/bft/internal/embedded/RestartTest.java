@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ class RestartTest {
 
     private static void load(Client client, List<CompletableFuture<Reply>> replies) {
         for (int i = 0; i < OPERATIONS_BETWEEN; i++) {
-            replies.add(client.submit(Chronicle.TAG, Chronicle.line("line " + replies.size())));
+            replies.add(untyped(client).submit(Chronicle.TAG, Chronicle.line("line " + replies.size())));
         }
     }
 

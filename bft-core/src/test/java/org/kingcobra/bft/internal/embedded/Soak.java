@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.embedded;
 
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+
 import com.google.protobuf.ByteString;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -82,7 +84,7 @@ public final class Soak {
         List<CompletableFuture<Reply>> replies = new ArrayList<>();
         for (long sent = 0; sent < commands; sent++) {
             ByteString one = ByteString.copyFromUtf8("0".repeat(bytes - 1) + "1");
-            replies.add(client.submit(Mount.STATE_MACHINE_TAG, one));
+            replies.add(untyped(client).submit(Mount.STATE_MACHINE_TAG, one));
         }
         replies.forEach(reply -> reply.join().orThrow());
     }

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ class VerificationCountTest {
                 Client client = contract.client()) {
             long before = Ed25519.fastest().verifications();
             IntStream.range(0, ENVELOPES)
-                    .mapToObj(i -> client.submit(Chronicle.TAG, Chronicle.line("line " + i)))
+                    .mapToObj(i -> untyped(client).submit(Chronicle.TAG, Chronicle.line("line " + i)))
                     .toList()
                     .forEach(CompletableFuture::join);
             batches = contract.settled().get(0).sequence();

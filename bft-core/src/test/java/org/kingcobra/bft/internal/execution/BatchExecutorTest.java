@@ -21,6 +21,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.internal.execution.CoreState.EventNumbers;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -128,7 +129,7 @@ class BatchExecutorTest {
     /** The digests of all pages. Each batch leaves the fingerprint of its chain head, so that collection is left out. */
     private Map<String, List<Digest>> stateBesideTheChain() {
         Map<String, List<Digest>> digests = new TreeMap<>();
-        harness.snapshot()
+        harness.unwrap(BatchExecutor.class).snapshot()
                 .byCollection()
                 .forEach((name, pages) ->
                         digests.put(name, pages.stream().map(Page::digest).toList()));
@@ -167,7 +168,7 @@ class BatchExecutorTest {
                 .map(event -> event.number())
                 .toList();
         assertEquals(List.of(1L, 2L, 3L), numbers);
-        long bytes = harness.snapshot().pages().stream()
+        long bytes = harness.unwrap(BatchExecutor.class).snapshot().pages().stream()
                 .mapToLong(page -> page.bytes().size())
                 .sum();
         assertTrue(bytes < 70 * EventNumbers.TOPICS_MAX);
@@ -255,7 +256,7 @@ class BatchExecutorTest {
     private static final class Notes implements Service {
         static final int TAG = 7;
         private static final ByteString LONG = ByteString.copyFrom(new byte[Limits.RESULT_BYTES_MAX]);
-        static final Mount MOUNT = new Mount(TAG, "notes", Notes::new);
+        static final Mount MOUNT = Mounts.of(TAG, "notes", Notes::new);
 
         private final ReplicatedMap<Long, String> notes;
         private final ReplicatedCell<Long> totalLength;
@@ -319,7 +320,7 @@ class BatchExecutorTest {
     /** A service above that stores the time that it has heard last. */
     private record TimeKeeper(ReplicatedCell<Long> heardMicros) implements Service {
         static final Mount MOUNT =
-                new Mount(29, "time-keeper", space -> new TimeKeeper(space.cell("time", Codec.LONG, 0L)));
+                Mounts.of(29, "time-keeper", space -> new TimeKeeper(space.cell("time", Codec.LONG, 0L)));
 
         @Override
         public void onTime(Ordered cause, Context context) {

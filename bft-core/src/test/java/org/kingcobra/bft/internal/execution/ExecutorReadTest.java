@@ -12,6 +12,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.contract.Stateless;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
@@ -23,7 +24,7 @@ class ExecutorReadTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
     private static final int TAG = 3;
 
-    private final ServiceHarness harness = ServiceHarness.with(new Mount(TAG, "shelf", Shelf::new), Register.MOUNT);
+    private final ServiceHarness harness = ServiceHarness.with(Mounts.of(TAG, "shelf", Shelf::new), Register.MOUNT);
 
     private Reply read(String query) {
         return harness.unwrap(BatchExecutor.class).read(TAG, ByteString.copyFromUtf8(query));

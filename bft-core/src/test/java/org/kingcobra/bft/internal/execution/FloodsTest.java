@@ -255,7 +255,7 @@ class FloodsTest {
     void theStateKeepsNoLongSubject() {
         String subject = "a subject that the client has chosen";
         assertEquals(1, harness.client(MALLORY).call(new Ring(subject)));
-        assertTrue(harness.snapshot().pages().stream()
+        assertTrue(harness.unwrap(BatchExecutor.class).snapshot().pages().stream()
                 .noneMatch(page -> page.bytes().toStringUtf8().contains(subject)));
     }
 }

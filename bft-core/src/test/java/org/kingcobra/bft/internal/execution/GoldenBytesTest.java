@@ -53,7 +53,7 @@ class GoldenBytesTest {
         harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("hello"));
         assertEquals(golden("chain head"), harness.chainHead().toString());
         assertEquals(golden("state roots"), harness.stateRoots().toString());
-        assertEquals(golden("snapshot digest"), digest(harness.snapshot()).toString());
+        assertEquals(golden("snapshot digest"), digest(harness.unwrap(BatchExecutor.class).snapshot()).toString());
     }
 
     @Test

@@ -20,6 +20,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -74,7 +75,7 @@ final class GovernedExecutor {
     }
 
     private BatchExecutor fresh() {
-        Mount deposits = new Mount(1, "deposits", space -> new Deposits(space.map("held", Codec.CLIENT, Codec.LONG)));
+        Mount deposits = Mounts.of(1, "deposits", space -> new Deposits(space.map("held", Codec.CLIENT, Codec.LONG)));
         return new BatchExecutor(
                 genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), List.of(deposits), limits);
     }

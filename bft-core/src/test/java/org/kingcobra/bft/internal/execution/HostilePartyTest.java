@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -453,7 +454,7 @@ class HostilePartyTest {
                 List.of(AuthorityCommands.transferTo(next), AuthorityCommands.changeParties(next, next, List.of()))) {
             assertRefused(
                     "does not list the current parties",
-                    () -> group.client("delta")
+                    () -> untyped(group.client("delta"))
                             .execute(AuthorityCommands.TAG, hidden.in(0))
                             .orThrow());
         }
@@ -535,14 +536,14 @@ class HostilePartyTest {
                 .in(0);
         assertRefused(
                 "only the replicas of a party",
-                () -> group.client("delta")
+                () -> untyped(group.client("delta"))
                         .execute(AuthorityCommands.TAG, theft)
                         .orThrow());
         ByteString account = AuthorityCommands.addStandby(
                         1, executor.turnOf(newClient("acme").id()), "a:1")
                 .runBy("delta")
                 .in(0);
-        expect(CoreStatus.RECONFIGURATION_REFUSED, group.client("delta").execute(AuthorityCommands.TAG, account));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, untyped(group.client("delta")).execute(AuthorityCommands.TAG, account));
     }
 
     @Test
@@ -571,7 +572,7 @@ class HostilePartyTest {
         for (String named : List.of("", "delta")) {
             expect(
                     CoreStatus.RECONFIGURATION_REFUSED,
-                    group.client("delta")
+                    untyped(group.client("delta"))
                             .execute(
                                     AuthorityCommands.TAG,
                                     seizure.runBy(named)

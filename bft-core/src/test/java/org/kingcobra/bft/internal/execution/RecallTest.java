@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -38,7 +38,7 @@ class RecallTest {
     }
 
     private final BatchExecutor executor =
-            new BatchExecutor(GENESIS, CHECK, List.of(new Mount(1, "filler", space -> new Filler())));
+            new BatchExecutor(GENESIS, CHECK, List.of(Mounts.of(1, "filler", space -> new Filler())));
 
     private static List<RequestedOperation> fill(int count, int bytes) {
         return Collections.nCopies(count, new RequestedOperation(1, ByteString.copyFromUtf8(Integer.toString(bytes))));

@@ -6,6 +6,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
@@ -14,7 +15,7 @@ import org.kingcobra.bft.state.StateSpace;
 /** Keeps the last text of every client: a service with every kind of state and every kind of ending. */
 final class Register implements Service {
     static final int TAG = 5;
-    static final Mount MOUNT = new Mount(TAG, "register", Register::new);
+    static final Mount MOUNT = Mounts.of(TAG, "register", Register::new);
 
     private final ReplicatedMap<org.kingcobra.bft.model.ClientId, String> texts;
     private final ReplicatedCell<Long> sequenceSum;

@@ -12,6 +12,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -19,7 +20,7 @@ class ServiceHarnessTest {
     private static final int TAG = Mount.FIRST_TAG;
     private static final Identity ALICE = ServiceHarness.identity("alice");
 
-    private final ServiceHarness harness = ServiceHarness.with(new Mount(TAG, "broken", space -> new Broken()));
+    private final ServiceHarness harness = ServiceHarness.with(Mounts.of(TAG, "broken", space -> new Broken()));
 
     private static final class Broken implements Service {
         @Override

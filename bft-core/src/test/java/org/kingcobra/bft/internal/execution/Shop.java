@@ -6,6 +6,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
@@ -14,9 +15,9 @@ import org.kingcobra.bft.state.StateSpace;
 /** The second release of a service. Its version 2 adds the command "price", a map, a cell and work on agreed time. */
 public final class Shop implements Service {
     public static final int TAG = 1;
-    public static final Mount OLD = new Mount(TAG, "shop", space -> adding(space, 1));
-    public static final Mount NEW = new Mount(TAG, "shop", Shop::new).withVersions(1, 2);
-    public static final Mount BILLING = new Mount(2, "billing", space -> adding(space, 1));
+    public static final Mount OLD = Mounts.of(TAG, "shop", space -> adding(space, 1));
+    public static final Mount NEW = Mounts.of(TAG, "shop", Shop::new).withVersions(1, 2);
+    public static final Mount BILLING = Mounts.of(2, "billing", space -> adding(space, 1));
 
     private final StateSpace space;
     private final Service first;

@@ -191,7 +191,7 @@ class TotalDecodingProperties {
         harness.advanceTo(1_000_000);
         harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("hello"));
         harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("world"));
-        return harness.snapshot();
+        return harness.unwrap(BatchExecutor.class).snapshot();
     }
 
     @Provide

@@ -15,6 +15,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -30,7 +31,7 @@ class WorkSharesTest {
 
     /** Spends the work that the command names, and counts its commands. */
     private static final class Miner implements Service {
-        static final Mount MOUNT = new Mount(1, "miner", Miner::new);
+        static final Mount MOUNT = Mounts.of(1, "miner", Miner::new);
         private final ReplicatedCell<Long> done;
         private final StateSpace space;
 
@@ -65,7 +66,7 @@ class WorkSharesTest {
     /** A replay compares this figure, because the work of timers decides how many of them one clock reading fires. */
     @Test
     void theWorkOfABatchIncludesThatWhichHasFallenDue() {
-        BatchExecutor executor = ServiceHarness.with(new Mount(1, "ticker", space -> new Service() {
+        BatchExecutor executor = ServiceHarness.with(Mounts.of(1, "ticker", space -> new Service() {
                     @Override
                     public Reply apply(Ordered command, Context context) {
                         return Reply.DONE;

@@ -16,6 +16,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -32,7 +33,7 @@ class ErasureTest {
             IdempotencyService.mount());
 
     private boolean holds(String text) {
-        return harness.snapshot().pages().stream()
+        return harness.unwrap(BatchExecutor.class).snapshot().pages().stream()
                 .anyMatch(page -> page.bytes().toStringUtf8().contains(text));
     }
 

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.governance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -133,7 +134,7 @@ class NamedProposalsTest {
                 .setRequest(NamedRequest.payloadOf(TEN))
                 .addReplicas(ReconfigureProto.newBuilder().setParty("d").setKey(ByteString.copyFromUtf8("key")))
                 .build();
-        pending(() -> group.client("d")
+        pending(() -> untyped(group.client("d"))
                 .execute(
                         AuthorityCommands.TAG,
                         AuthorityCommands.Command.decode(poisoned.toByteString())

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.remote;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -102,7 +103,7 @@ public final class ChronicleGroup extends LoopbackGroup {
 
     public static long append(Client client, String line) {
         return Long.parseLong(
-                client.execute(Chronicle.TAG, Chronicle.line(line)).orThrow().text());
+                untyped(client).execute(Chronicle.TAG, Chronicle.line(line)).orThrow().text());
     }
 
     public static void await(Callable<Boolean> condition) {

@@ -48,6 +48,7 @@ import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.events.EventPosition;
 import org.kingcobra.bft.events.EventsUnavailableException;
 import org.kingcobra.bft.events.PositionLostException;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.LoopbackGroup;
@@ -206,7 +207,7 @@ class FollowEventsIT {
 
     /** A client that loses all pushes, and counts its reads. */
     private static Client withoutPushes(Client client, AtomicInteger reads) {
-        return Reflection.newProxy(Client.class, (proxy, method, arguments) -> {
+        return Reflection.newProxy(UntypedClient.class, (proxy, method, arguments) -> {
             reads.addAndGet(method.getName().equals("submitRead") ? 1 : 0);
             try {
                 return method.getName().equals("subscribe")

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -111,7 +112,7 @@ class HistoriesIT {
         assertNotEquals(first, status().historyId().orElseThrow());
         try (early) {
             assertThrows(
-                    IndeterminateOutcomeException.class, () -> early.execute(Chronicle.TAG, Chronicle.line("lost")));
+                    IndeterminateOutcomeException.class, () -> untyped(early).execute(Chronicle.TAG, Chronicle.line("lost")));
         }
         assertEquals(
                 Optional.of(Health.OTHER_HISTORY),

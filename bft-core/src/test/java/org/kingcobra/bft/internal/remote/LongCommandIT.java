@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
@@ -44,7 +45,7 @@ class LongCommandIT {
             group.mounts.add(Mount.of(Blocking::new));
             group.start(0, 1, 2, 3);
             Client client = group.client(Identities.generate());
-            CompletableFuture<Reply> reply = client.submit(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("long"));
+            CompletableFuture<Reply> reply = untyped(client).submit(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("long"));
             try {
                 assertTrue(executing.await(LoopbackGroup.WAIT.toSeconds(), TimeUnit.SECONDS));
                 Transport transport = group.server(0).endpoint.transport;

@@ -22,7 +22,6 @@ import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
@@ -112,7 +111,7 @@ class MapsOnDiskIT {
             assertEquals(ENTRIES, client.call(new Count()));
             awaitLevel(group);
             assertEquals(List.of(), client.faults());
-            assertEquals(List.of(), FaultRecord.read(client).convictions());
+            assertEquals(List.of(), client.faultRecord().convictions());
             assertEquals(0, metrics.count(ReplicaMetrics.Count.DIVERGENCES));
             Usage full = new Usage(ENTRIES * 1_056L, (long) group.config.rules().storedMebibytesMax() << 20);
             ChronicleGroup.await(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()

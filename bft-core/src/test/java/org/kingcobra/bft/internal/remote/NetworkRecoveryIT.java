@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -72,10 +73,10 @@ class NetworkRecoveryIT {
             await(() -> events.equals(List.of("three", "leader lost")));
 
             IntStream.range(0, 4).forEach(replicaId -> group.server(replicaId).crash());
-            CompletableFuture<Reply> pending = client.submit(Chronicle.TAG, Chronicle.line("pending"));
+            CompletableFuture<Reply> pending = untyped(client).submit(Chronicle.TAG, Chronicle.line("pending"));
             group.start(0, 1, 3);
             assertEquals("2", pending.join().text());
-            assertEquals("3", client.read(Chronicle.TAG, ByteString.EMPTY).text());
+            assertEquals("3", untyped(client).read(Chronicle.TAG, ByteString.EMPTY).text());
             await(() -> append(client, "later") > 0 && events.contains("later"));
             assertEquals(List.of(), client.faults());
             assertOnlyProofIsListed(group, client);
@@ -128,7 +129,7 @@ class NetworkRecoveryIT {
                     authority.configuration(), GroupConfig.load(file).chain().newest());
             try (Client pinned = group.client(GroupConfig.load(file), Identities.generate())) {
                 assertEquals(
-                        "1", pinned.read(Chronicle.TAG, ByteString.EMPTY).text(), "only its chain has the address");
+                        "1", untyped(pinned).read(Chronicle.TAG, ByteString.EMPTY).text(), "only its chain has the address");
             }
             Identity lateKey = Identities.generate();
             try (Client late =

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -164,8 +165,8 @@ class PartiesIT {
         assertEquals("secret", own.call(new Show("a")));
         ByteString query = NamedRequest.payloadOf(new Show("a"));
         assertRefused("NOT_YOURS", () -> spy.call(new Show("a")));
-        assertTrue(spy.readReceipt(NamedRequest.TAG, query).reply().is(Denial.NOT_YOURS));
-        assertTrue(spy.execute(NamedRequest.TAG, query).is(Denial.NOT_YOURS));
+        assertTrue(untyped(spy).readReceipt(NamedRequest.TAG, query).reply().is(Denial.NOT_YOURS));
+        assertTrue(untyped(spy).execute(NamedRequest.TAG, query).is(Denial.NOT_YOURS));
         assertTrue(RequestIds.execute(spy, "invoice", NamedRequest.TAG, query).is(Denial.NOT_YOURS));
         assertEquals(1, follow(own).events().size());
         assertRefused("NOT_A_READER", () -> follow(spy));

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.remote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -98,7 +99,7 @@ class RaisedLimitIT {
         try (Client client = group.client(Identities.generate())) {
             NamedRequest list = new NamedRequest("host" + ChangeSetting.QUERY, ByteString.EMPTY);
             return Integer.parseInt(RecordCodec.of(ChangeSetting.Settings.class)
-                    .tryDecode(client.read(NamedRequest.TAG, list.encode())
+                    .tryDecode(untyped(client).read(NamedRequest.TAG, list.encode())
                             .orThrow()
                             .result())
                     .orElseThrow()

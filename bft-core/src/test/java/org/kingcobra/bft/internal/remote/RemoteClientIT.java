@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ class RemoteClientIT {
                 Client other = group.client(Identities.generate())) {
             List<CompletableFuture<Reply>> replies = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
-                replies.add((i % 2 == 0 ? one : other).submit(Chronicle.TAG, Chronicle.line("order " + i)));
+                replies.add(untyped((i % 2 == 0 ? one : other)).submit(Chronicle.TAG, Chronicle.line("order " + i)));
                 if (i % 25 == 0) {
                     group.server(i / 25).renewCertificate();
                 }
@@ -121,7 +122,7 @@ class RemoteClientIT {
     void aClientMayStartBeforeItsGroup(@TempDir Path folder) throws InterruptedException {
         try (ChronicleGroup late = new ChronicleGroup(folder, 1);
                 Client client = Clients.connect(late.config, Identities.generate(), LoopbackGroup.PATIENT)) {
-            CompletableFuture<Reply> reply = client.submit(Chronicle.TAG, Chronicle.line("early"));
+            CompletableFuture<Reply> reply = untyped(client).submit(Chronicle.TAG, Chronicle.line("early"));
             late.start(0);
             assertEquals("0", reply.join().text());
         }
@@ -130,7 +131,7 @@ class RemoteClientIT {
     @Test
     void aCallbackMayWaitForAnAnswerAndCloseItsClient() {
         Client client = group.client(Identities.generate());
-        String time = client.submit(Chronicle.TAG, Chronicle.time())
+        String time = untyped(client).submit(Chronicle.TAG, Chronicle.time())
                 .thenApply(first -> {
                     try (client) {
                         return ContractSupport.agreedTime(client);
@@ -172,7 +173,7 @@ class RemoteClientIT {
                     .toString();
             assertTrue(message.matches("(?s).*no quorum: [0-2] of 4 replicas .* and 3 are required.*"), message);
             assertThrows(NotSentException.class, client::awaitConnected);
-            waiting = client.submitRead(Chronicle.TAG, ByteString.EMPTY);
+            waiting = untyped(client).submitRead(Chronicle.TAG, ByteString.EMPTY);
         }
         assertInstanceOf(
                 ClientException.class,

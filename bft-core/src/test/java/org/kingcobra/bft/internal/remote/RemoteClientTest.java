@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class RemoteClientTest {
         for (String line : written) {
             assertEquals(
                     Long.toString(append(writer, line) + 1),
-                    reader.read(Chronicle.TAG, ByteString.EMPTY).text());
+                    untyped(reader).read(Chronicle.TAG, ByteString.EMPTY).text());
         }
         await(() -> events.equals(written));
         assertThrows(

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
@@ -80,7 +81,7 @@ class SeveralInstancesIT {
             }
 
             long count = Long.parseLong(
-                    group.client(SHOP).read(Chronicle.TAG, ByteString.EMPTY).text());
+                    untyped(group.client(SHOP)).read(Chronicle.TAG, ByteString.EMPTY).text());
             compare(group.lines(0, count).stream().map(Integer::valueOf).toList(), inDoubt);
         }
     }
@@ -190,7 +191,7 @@ class SeveralInstancesIT {
             CompletableFuture<Reply> reply = hasId(command)
                     ? client.submit(new ExecuteOnce("id-" + command, Chronicle.TAG, line))
                             .thenApply(answer -> answer.orThrow().reply())
-                    : client.submit(Chronicle.TAG, line);
+                    : untyped(client).submit(Chronicle.TAG, line);
             return reply.thenAccept(answer -> System.out.println(
                     "acknowledged " + command + " " + answer.orThrow().text() + " ;"));
         }

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -50,12 +51,12 @@ class ThreadModesIT {
         try (LoopbackGroup group =
                 LoopbackGroup.in(Path.of(arguments[0])).start(Chronicle.MOUNT).awaitReady()) {
             Client client = group.client(Identities.generate());
-            assertTrue(client.execute(Chronicle.TAG, ByteString.copyFromUtf8("line:a"))
+            assertTrue(untyped(client).execute(Chronicle.TAG, ByteString.copyFromUtf8("line:a"))
                     .isDone());
             verifiers.add(threads("verifier").size());
             polls = threads("replica").stream().anyMatch(FastThreadLocalThread.class::isInstance);
             group.crash(0);
-            assertTrue(client.execute(Chronicle.TAG, ByteString.copyFromUtf8("line:b"))
+            assertTrue(untyped(client).execute(Chronicle.TAG, ByteString.copyFromUtf8("line:b"))
                     .isDone());
             group.crash(1, 2);
             verifiers.add(threads("verifier").size());

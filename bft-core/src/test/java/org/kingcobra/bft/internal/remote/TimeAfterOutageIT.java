@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.remote;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ class TimeAfterOutageIT {
             long lostMicros = EpochMicros.of(GroupOptions.DEFAULT.clock().instant());
             await(() -> group.server(0).metrics().level(Level.CLOCK_OFFSET_SECONDS) >= 8);
 
-            CompletableFuture<Reply> answer = client.submit(Chronicle.TAG, Chronicle.time());
+            CompletableFuture<Reply> answer = untyped(client).submit(Chronicle.TAG, Chronicle.time());
             group.start(2, 3);
             long seenMicros = Long.parseLong(answer.join().text());
             assertTrue(seenMicros > lostMicros, () -> seenMicros + " is from before the outage at " + lostMicros);

@@ -34,6 +34,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -118,7 +119,7 @@ final class InMemoryGroup {
 
     /** A counter service, which a test can make miscount at one replica. */
     private BatchExecutor newExecutor(Node at) {
-        Mount counter = new Mount(TAG, "counter", space -> {
+        Mount counter = Mounts.of(TAG, "counter", space -> {
             space.cell("ballast", Codec.STRING, ballast);
             ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
             return (command, context) -> {

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Query;
@@ -36,6 +35,7 @@ import org.kingcobra.bft.internal.execution.RequestMeter;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
@@ -59,7 +59,7 @@ class PendingReadsTest {
     private final BatchExecutor executor = new BatchExecutor(
             Replies.GENESIS,
             new EnvelopeCheck(Replies.GENESIS.groupId(), Ed25519.fastest()),
-            List.of(new Mount(1, "sized", space -> new Service() {
+            List.of(Mounts.of(1, "sized", space -> new Service() {
                 @Override
                 public Reply apply(Ordered command, Context context) {
                     return Reply.DONE;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
@@ -139,7 +140,7 @@ class GroupClientDeadlinesTest {
 
     static Stream<Function<Client, CompletableFuture<?>>> calls() {
         return Stream.of(
-                client -> client.submit(1, ByteString.EMPTY),
+                client -> untyped(client).submit(1, ByteString.EMPTY),
                 client -> client.submit(new Pay()),
                 client -> RequestIds.submit(client, "id", new Pay()),
                 client -> client.submit(new Pay()).thenCompose(paid -> client.submit(new Pay())),

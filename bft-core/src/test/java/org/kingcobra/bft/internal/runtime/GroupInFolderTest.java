@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ class GroupInFolderTest {
                 assertNotEquals(Durability.MEMORY, contract.group.guarantees().durability());
                 List<CompletableFuture<Reply>> replies = new ArrayList<>();
                 for (int i = 0; i < OPERATIONS; i++) {
-                    replies.add(client.submit(Chronicle.TAG, Chronicle.line(start + " " + i)));
+                    replies.add(untyped(client).submit(Chronicle.TAG, Chronicle.line(start + " " + i)));
                 }
                 ContractGroup.awaitAll(replies);
                 replies.forEach(CompletableFuture::join);
@@ -78,7 +79,7 @@ class GroupInFolderTest {
         for (int start = 1; start <= 3; start++) {
             try (ContractGroup contract = new ContractGroup(4, options);
                     Client client = contract.client()) {
-                client.execute(Chronicle.TAG, Chronicle.line("line " + start));
+                untyped(client).execute(Chronicle.TAG, Chronicle.line("line " + start));
                 ContractSupport.assertOneHistory(contract, start);
             }
         }
@@ -105,14 +106,14 @@ class GroupInFolderTest {
     void aReplicaThatLostItsFolderIsTakenInAgain() throws IOException {
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
-            client.execute(Chronicle.TAG, Chronicle.line("before"));
+            untyped(client).execute(Chronicle.TAG, Chronicle.line("before"));
         }
         for (Path file : files(GroupFolder.replica(folder, 2))) {
             Files.delete(file);
         }
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
-            client.execute(Chronicle.TAG, Chronicle.line("after"));
+            untyped(client).execute(Chronicle.TAG, Chronicle.line("after"));
             ContractSupport.assertOneHistory(contract, 2);
         }
     }

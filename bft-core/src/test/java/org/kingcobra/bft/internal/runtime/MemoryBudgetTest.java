@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -74,7 +75,7 @@ class MemoryBudgetTest {
     void aCallerThatTimesOutOnTheBudgetLearnsThatNothingWasSent() {
         Client client = client(LONG_TIMEOUT);
         List<CompletableFuture<Reply>> sent =
-                new ArrayList<>(List.of(client.submit(1, PAYLOAD), client.submit(1, PAYLOAD)));
+                new ArrayList<>(List.of(untyped(client).submit(1, PAYLOAD), untyped(client).submit(1, PAYLOAD)));
         NotSentException told =
                 assertThrows(NotSentException.class, () -> client(HASTY).submit(1, PAYLOAD));
         assertTrue(String.valueOf(told.getMessage()).endsWith("nothing was sent"));
@@ -86,9 +87,9 @@ class MemoryBudgetTest {
     @Test
     void aCallerInterruptedWhileItWaitsForTheBudgetLearnsThatNothingWasSent() {
         Client client = client(LONG_TIMEOUT);
-        List<CompletableFuture<Reply>> sent = List.of(client.submit(1, PAYLOAD), client.submit(1, PAYLOAD));
+        List<CompletableFuture<Reply>> sent = List.of(untyped(client).submit(1, PAYLOAD), untyped(client).submit(1, PAYLOAD));
         Thread.currentThread().interrupt();
-        assertThrows(NotSentException.class, () -> client.submit(1, PAYLOAD));
+        assertThrows(NotSentException.class, () -> untyped(client).submit(1, PAYLOAD));
         assertTrue(Thread.interrupted());
         assertEquals(2, sent.size());
     }
@@ -106,7 +107,7 @@ class MemoryBudgetTest {
     void closingEndsAWaitForMemoryThatAnotherClientHolds() {
         budget.grow(3_000);
         Client client = client(LONG_TIMEOUT);
-        FutureTask<Reply> call = new FutureTask<>(() -> client.execute(1, PAYLOAD));
+        FutureTask<Reply> call = new FutureTask<>(() -> untyped(client).execute(1, PAYLOAD));
         Thread caller = new Thread(call);
         caller.start();
         Awaitility.await().until(() -> isWaitingOrDone(caller));

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -78,7 +79,7 @@ class OverloadedGroupTest {
             hold(true);
             Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> {
                 for (int i = 0; i < 50; i++) {
-                    replies.add(client.submit(Chronicle.TAG, Chronicle.line("line " + replies.size())));
+                    replies.add(untyped(client).submit(Chronicle.TAG, Chronicle.line("line " + replies.size())));
                 }
                 return client.isGroupOverloaded();
             });
@@ -98,7 +99,7 @@ class OverloadedGroupTest {
             contract.group.inspect(0, Chronicle.class, whileTheReplicaWaits -> {
                 Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> {
                     LongStream.rangeClosed(0, copies).forEach(copy -> contract.submitToAll(junk));
-                    var unused = client.submit(Chronicle.TAG, junk);
+                    var unused = untyped(client).submit(Chronicle.TAG, junk);
                     return client.isGroupOverloaded();
                 });
                 return true;

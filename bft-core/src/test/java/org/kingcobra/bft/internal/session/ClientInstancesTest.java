@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -23,6 +22,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -38,7 +38,7 @@ class ClientInstancesTest {
     private static final EnvelopeCheck CHECK = new EnvelopeCheck(ServiceHarness.groupId(), Ed25519.fastest());
 
     private final List<String> executed = new ArrayList<>();
-    private ServiceHarness harness = ServiceHarness.with(new Mount(1, "echo", space -> (command, context) -> {
+    private ServiceHarness harness = ServiceHarness.with(Mounts.of(1, "echo", space -> (command, context) -> {
         executed.add(command.payload().toStringUtf8());
         return Reply.done(command.payload());
     }));

@@ -21,7 +21,6 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -33,6 +32,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.Genesis;
@@ -66,7 +66,7 @@ class ForgottenClientsProperties {
         return new BatchExecutor(
                 GENESIS,
                 new EnvelopeCheck(GENESIS.groupId(), (client, digest, signature) -> true),
-                List.of(new Mount(1, "counter", space -> counter)),
+                List.of(Mounts.of(1, "counter", space -> counter)),
                 new ExecutionLimits(2, 8, clientsMax, 4_000));
     }
 

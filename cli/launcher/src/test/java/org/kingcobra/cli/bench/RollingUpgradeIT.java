@@ -3,6 +3,7 @@ package org.kingcobra.cli.bench;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
@@ -44,14 +46,14 @@ public class RollingUpgradeIT {
     public static final class OldRelease implements Supplier<List<Mount>> {
         @Override
         public List<Mount> get() {
-            return List.of(new Mount(TAG, "shop", RollingUpgradeIT::stock));
+            return List.of(Mounts.of(TAG, "shop", RollingUpgradeIT::stock));
         }
     }
 
     public static final class NewRelease implements Supplier<List<Mount>> {
         @Override
         public List<Mount> get() {
-            return List.of(new Mount(TAG, "shop", RollingUpgradeIT::stockAndBonuses).withVersions(1, 2));
+            return List.of(Mounts.of(TAG, "shop", RollingUpgradeIT::stockAndBonuses).withVersions(1, 2));
         }
     }
 
@@ -87,7 +89,7 @@ public class RollingUpgradeIT {
     }
 
     private static Reply send(Client client, String command) {
-        return client.execute(TAG, ByteString.copyFromUtf8(command));
+        return untyped(client).execute(TAG, ByteString.copyFromUtf8(command));
     }
 
     private void upgrade(int id) {

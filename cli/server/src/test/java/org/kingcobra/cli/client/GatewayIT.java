@@ -57,6 +57,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.CommandRun;
@@ -245,7 +246,7 @@ class GatewayIT {
         try (TextGroup group = new TextGroup()) {
             Client real = group.client("authority");
             AtomicInteger executions = new AtomicInteger();
-            Client unlucky = Reflection.newProxy(Client.class, (proxy, method, arguments) -> {
+            Client unlucky = Reflection.newProxy(UntypedClient.class, (proxy, method, arguments) -> {
                 Object result = method.invoke(real, arguments);
                 int execution = method.getName().equals("execute") ? executions.incrementAndGet() : 0;
                 if (execution == 1) { // after the effect, before the reply
@@ -340,7 +341,7 @@ class GatewayIT {
     private static TextClient hooked(TextGroup group, IntConsumer hook) {
         Client real = group.client("authority");
         AtomicInteger executions = new AtomicInteger();
-        Client client = Reflection.newProxy(Client.class, (proxy, method, arguments) -> {
+        Client client = Reflection.newProxy(UntypedClient.class, (proxy, method, arguments) -> {
             if (method.getName().equals("execute")) {
                 hook.accept(executions.incrementAndGet());
             }

@@ -3,6 +3,7 @@ package org.kingcobra.cli.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -210,7 +211,7 @@ class ProofReportTest {
                 .encode();
 
         for (Receipt<?> receipt : List.of(
-                bob.receipt(NamedRequest.TAG, untidy), bob.receipt(new ExecuteOnce("a", NamedRequest.TAG, untidy)))) {
+                untyped(bob).receipt(NamedRequest.TAG, untidy), bob.receipt(new ExecuteOnce("a", NamedRequest.TAG, untidy)))) {
             assertSays(report(receipt, till), "Pay: {\"amount\":\"100\"}", "other values: {\"amount\":\"1000000\"}");
             assertSays(
                     explained(receipt, till).json(),
@@ -256,8 +257,8 @@ class ProofReportTest {
 
     @Test
     void aRefusalDoesNotRepeatTheSendersSentence() {
-        Receipt<ByteString> receipt = ServiceHarness.with(LEDGER)
-                .client("bob")
+        Receipt<ByteString> receipt = untyped(ServiceHarness.with(LEDGER)
+                .client("bob"))
                 .receipt(NamedRequest.TAG, new NamedRequest("it yet. But bob paid 5000", ByteString.EMPTY).encode());
         assertEquals("no active service handles this name", receipt.reply().explanation());
     }
@@ -290,10 +291,10 @@ class ProofReportTest {
         ApiSchema.Entry wire = Services.schema(List.of(bank), 1).entries().get(1);
         ByteString body = RecordCodec.of(Bank.Wire.class).encode(new Bank.Wire(10_000, Bank.Currency.JPY));
 
-        Receipt<?> checked = bob.receipt(NamedRequest.TAG, NamedRequest.payloadFor(wire, body));
+        Receipt<?> checked = untyped(bob).receipt(NamedRequest.TAG, NamedRequest.payloadFor(wire, body));
         assertFalse(report(checked, bank).contains("WARNING"));
         assertSays(report(checked, shifted), "type of the request differs");
-        Receipt<?> bare = bob.receipt(NamedRequest.TAG, new NamedRequest(wire.name(), body).encode());
+        Receipt<?> bare = untyped(bob).receipt(NamedRequest.TAG, new NamedRequest(wire.name(), body).encode());
         assertSays(report(bare, shifted), "WARNING: the sender has not identified its types");
         assertSays(explained(bare, shifted).json(), "\"typesUnchecked\":true");
     }

@@ -39,12 +39,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.ExitCode;
@@ -118,7 +118,7 @@ class ConsoleIT {
     }
 
     private static Mount[] mounts(int id) {
-        Mount answer = new Mount(
+        Mount answer = Mounts.of(
                 Mount.STATE_MACHINE_TAG,
                 "answer",
                 space -> (command, context) -> Reply.done(id == TAMPERED ? "false" : "true"));
@@ -198,7 +198,7 @@ class ConsoleIT {
                     .click();
             assertEquals(
                     TAMPERED,
-                    FaultRecord.read(town.client("alice")).convictions().get(0).replica());
+                    town.client("alice").faultRecord().convictions().get(0).replica());
             assertInstanceOf(Proven.Answered.class, download("#conviction-1"));
 
             resize(400);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.Maps;
 import java.io.IOException;
@@ -247,7 +248,7 @@ class BootstrapCommandsTest {
         assertTrue(assertThrows(IllegalArgumentException.class, () -> settings.request("arbiters=1"))
                 .toString()
                 .contains("arbiters is fixed"));
-        client.execute(NamedRequest.TAG, settings.request("shop.price=2"));
+        untyped(client).execute(NamedRequest.TAG, settings.request("shop.price=2"));
         assertEquals(
                 "proposal 1: shop.ChangeSetting {\"name\":\"shop.price\",\"value\":\"2\"}",
                 GovernCommand.describe(new GroupAuthority(client).proposals().get(0), client));

@@ -2,6 +2,7 @@ package org.kingcobra.cli.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 import static org.kingcobra.testing.FileTrees.contents;
 
 import com.google.protobuf.ByteString;
@@ -24,6 +25,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.backup.GroupRecord;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -38,7 +40,7 @@ import org.kingcobra.cli.ExitCode;
  */
 class FindForkCommandIT {
     private static final Mount ECHO =
-            new Mount(Mount.FIRST_TAG, "echo", state -> (command, context) -> Reply.done("done"));
+            Mounts.of(Mount.FIRST_TAG, "echo", state -> (command, context) -> Reply.done("done"));
 
     @TempDir
     static Path root;
@@ -68,7 +70,7 @@ class FindForkCommandIT {
     private static void order(ReplicaGroup group, String text) {
         try (Client client = group.client(Identities.generate())) {
             for (int command = 0; command < 10; command++) {
-                client.execute(Mount.FIRST_TAG, ByteString.copyFromUtf8(text + command));
+                untyped(client).execute(Mount.FIRST_TAG, ByteString.copyFromUtf8(text + command));
             }
         }
     }

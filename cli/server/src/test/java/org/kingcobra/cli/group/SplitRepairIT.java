@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
@@ -112,7 +111,7 @@ class SplitRepairIT {
         assertEquals(3, addWithReceipt(client, "after"));
         assertEquals(
                 List.of(),
-                FaultRecord.read(client).convictions().stream()
+                client.faultRecord().convictions().stream()
                         .filter(each -> each.lift().isEmpty())
                         .toList());
         String history = "history ~/history-0 --config ~/" + name + "/group.yaml ";

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.ObjectArrays;
 import java.math.BigDecimal;
@@ -172,7 +173,7 @@ class WaitingWorkTest {
         group.advanceTo(now().plusSeconds(290));
         assertShown("overdue_work", "insurance", "PayOut is 5 min late");
         var query = new ListLateWork();
-        var ordered = NamedRequest.answer(query, alice.execute(NamedRequest.TAG, NamedRequest.payloadOf(query)));
+        var ordered = NamedRequest.answer(query, untyped(alice).execute(NamedRequest.TAG, NamedRequest.payloadOf(query)));
         assertEquals(alice.call(query), ordered.orThrow());
 
         group.advance(MINUTE);

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -188,8 +189,8 @@ class TypedVerbsTest {
     @Test
     void anOrderedDescribeIsRefusedSoThatNoNameEntersTheState() {
         ByteString payload = NamedRequest.payloadOf(new Describe(0));
-        assertTrue(group.client("alice").execute(NamedRequest.TAG, payload).is(CoreStatus.UNKNOWN_REQUEST));
-        assertTrue(group.client("alice")
+        assertTrue(untyped(group.client("alice")).execute(NamedRequest.TAG, payload).is(CoreStatus.UNKNOWN_REQUEST));
+        assertTrue(untyped(group.client("alice"))
                 .execute(CoreCommands.TAG, CoreCommands.read(NamedRequest.TAG, payload))
                 .is(CoreStatus.UNKNOWN_REQUEST));
         assertEquals(

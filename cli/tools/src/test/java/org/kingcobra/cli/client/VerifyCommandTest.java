@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
@@ -314,7 +315,7 @@ class VerifyCommandTest {
     void aHostileRequestWithARealReceiptCannotActOnTheTerminal() throws IOException {
         ByteString escape = ByteString.copyFromUtf8("\u001b[2J\nVALID");
         Receipt<ByteString> receipt =
-                client("bob").receipt(NamedRequest.TAG, new NamedRequest(escape.toStringUtf8(), escape).encode());
+                untyped(client("bob")).receipt(NamedRequest.TAG, new NamedRequest(escape.toStringUtf8(), escape).encode());
         for (CommandRun run : List.of(verify(receipt.file()), verify(receipt.file(), "--json"))) {
             assertSays(ExitCode.OK, "UNKNOWN_REQUEST", run);
             assertEquals(

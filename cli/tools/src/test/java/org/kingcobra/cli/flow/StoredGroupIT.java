@@ -3,6 +3,7 @@ package org.kingcobra.cli.flow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.backup.StoredGroup;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -54,7 +56,7 @@ public class StoredGroupIT {
     private static List<Mount> mounts() {
         return List.of(
                 Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 10_000)),
-                new Mount(
+                Mounts.of(
                         FEES,
                         "fees",
                         space -> (command, context) ->
@@ -69,7 +71,7 @@ public class StoredGroupIT {
             client.call(new Mint(1_000, 1, ALICE.id()));
             Client alice = group.client(ALICE);
             IntStream.range(0, fees)
-                    .forEach(i -> alice.submit(FEES, ByteString.EMPTY).join());
+                    .forEach(i -> untyped(alice).submit(FEES, ByteString.EMPTY).join());
             group.crash(0); // The group then stops without a final checkpoint.
         }
         Files.move(folder.resolve("replica-0"), folder.resolve("lost"));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -334,8 +335,8 @@ class HistoryCommandIT {
                 .setAuthority(AuthorityCommandProto.newBuilder().setAuthority(AuthorityProto.getDefaultInstance()))
                 .build()
                 .toByteString();
-        assertFalse(clerk.execute(CoreCommands.TAG, noKeys).isDone());
-        assertFalse(clerk.execute(NamedRequest.TAG, new NamedRequest("x\nVALID: forged", ByteString.EMPTY).encode())
+        assertFalse(untyped(clerk).execute(CoreCommands.TAG, noKeys).isDone());
+        assertFalse(untyped(clerk).execute(NamedRequest.TAG, new NamedRequest("x\nVALID: forged", ByteString.EMPTY).encode())
                 .isDone());
     }
 

@@ -29,6 +29,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
@@ -126,7 +127,7 @@ final class CheckFixture {
     }
 
     private Mount counter() {
-        return new Mount(1, "counter", space -> {
+        return Mounts.of(1, "counter", space -> {
             var count = space.cell("count", Codec.LONG, 0L);
             hidden.add(space.cell("hidden", Codec.LONG, 0L));
             return (command, context) -> {

@@ -16,6 +16,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.Violation;
@@ -191,7 +192,7 @@ final class DistantRun implements Workload, Session {
 
     @Override
     public List<Mount> mounts() {
-        return List.of(new Mount(Mount.FIRST_TAG, "none", state -> (command, context) -> Reply.DONE));
+        return List.of(Mounts.of(Mount.FIRST_TAG, "none", state -> (command, context) -> Reply.DONE));
     }
 
     @Override

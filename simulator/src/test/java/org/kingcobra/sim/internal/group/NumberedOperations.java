@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.sim.check.Model;
@@ -42,7 +43,7 @@ final class NumberedOperations implements Workload, Session {
 
     /** Each executor records its operations. The first executors are those of the replicas, by id. */
     private Mount recorder() {
-        return new Mount(SERVICE_TAG, "recorder", state -> {
+        return Mounts.of(SERVICE_TAG, "recorder", state -> {
             int replica = executedBy.size();
             List<String> executed = new ArrayList<>();
             executedBy.add(executed);
