@@ -332,7 +332,7 @@ final class CaseProcedure {
                 Optional.of(matter.claimant()),
                 decision);
         MarketService.onAccountOf(matter.claimant(), call, () -> {
-            court.verdicts.decided(verdict, open, court.services.asClaimant(open, call));
+            court.verdicts.decided(verdict, open, call.onBehalfOf(matter.claimant()));
             if (open.request().isPresent()) {
                 court.trades.settle(open, ending, call);
             } else {

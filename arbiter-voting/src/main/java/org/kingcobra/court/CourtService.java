@@ -1,10 +1,8 @@
 package org.kingcobra.court;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.Context.StandingRegistry;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Standing;
@@ -28,7 +26,7 @@ import org.kingcobra.market.TypeId;
 
 /** One replica's {@link Court}. It connects the parts of the court, and answers the direct calls of other services. */
 @API(status = API.Status.INTERNAL)
-public final class CourtService implements StandingRegistry, MarketCourt {
+public final class CourtService implements Standing.Registry, MarketCourt {
     /** A record takes about ten look-ups, and most of them find nothing. The kit charges too little for those. */
     private static final int STEPS_PER_RECORD = 768;
 
@@ -149,13 +147,7 @@ public final class CourtService implements StandingRegistry, MarketCourt {
     /** A key that governs the group alone needs no proposal for its channels. */
     private boolean actsAsAuthority(ClientId key, Invocation call) {
         ClientId authority = settings.initial().authority();
-        return key.equals(authority)
-                || (authority.equals(ClientId.AUTHORITY)
-                        && call.context()
-                                .configurations()
-                                .flatMap(chain -> chain.newest().authority())
-                                .filter(held -> held.isMetBy(List.of(call.keyOf(key))))
-                                .isPresent());
+        return key.equals(authority) || (authority.equals(ClientId.AUTHORITY) && call.governsAlone(key));
     }
 
     @Override

@@ -6,7 +6,6 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.state.StorageBudget;
 
 /**
  * Counts the evidence of cases against the accounts of their claimants. The court has no general storage quota, because
@@ -25,14 +24,14 @@ final class EvidenceQuota {
 
     private record Charge(ClientId account, int bytes) {}
 
-    private final StorageBudget storage;
+    private final Definition service;
     private final ServiceMap<Long, Charge> charges;
     private final ServiceIndex<ClientId, Long, Charge> byAccount;
     private final ServiceMap<ClientId, Long> heldBytes;
     private final ServiceCell<Long> totalBytes;
 
-    EvidenceQuota(Definition service, String name, StorageBudget storage) {
-        this.storage = storage;
+    EvidenceQuota(Definition service, String name) {
+        this.service = service;
         charges = service.map(name, Long.class, Charge.class);
         byAccount = charges.index(name + "-by-account", ClientId.class, Charge::account);
         heldBytes = service.map(name + "-held", ClientId.class, Long.class);
@@ -45,7 +44,7 @@ final class EvidenceQuota {
                 + matter.subject().length()
                 + matter.request().size()
                 + matter.reply().map(reply -> reply.size()).orElse(0);
-        ClientId account = storage.accounts().of(matter.claimant());
+        ClientId account = service.accountOf(matter.claimant());
         charges.put(number, new Charge(account, bytes));
         book(account, bytes);
         return account;
@@ -64,8 +63,8 @@ final class EvidenceQuota {
     }
 
     boolean isExceeded(ClientId account) {
-        long capacity = storage.bytesMax() / STORAGE_PARTS;
-        long guaranteed = Math.max(GUARANTEED_BYTES, storage.accounts().equalPart(account, capacity / 2));
+        long capacity = service.groupStorage().capacityBytes() / STORAGE_PARTS;
+        long guaranteed = Math.max(GUARANTEED_BYTES, service.shareOf(account, capacity / 2));
         return heldBytes.getOrDefault(account, 0L) > Math.max(guaranteed, capacity - totalBytes.get());
     }
 

@@ -23,7 +23,6 @@ final class ServiceDisputes {
 
     private record Delivery(long caseNumber, String owner) {}
 
-    private final Definition service;
     private final Members members;
     private final Fees fees;
 
@@ -34,10 +33,9 @@ final class ServiceDisputes {
     private final ServiceMap<Long, Verdict> undelivered;
 
     ServiceDisputes(Definition service, Members members, Fees fees) {
-        this.service = service;
         this.members = members;
         this.fees = fees;
-        quota = new EvidenceQuota(service, "open-evidence", members.storage());
+        quota = new EvidenceQuota(service, "open-evidence");
         openCounts = service.map("open-disputes", ClientId.class, Integer.class);
         undelivered = service.map("undelivered-verdicts", Long.class, Verdict.class);
         service.timer(Delivery.class, this::deliver);
@@ -85,12 +83,9 @@ final class ServiceDisputes {
     void settle(CourtCase open, Verdict verdict, Verdict.Outcome countsAs, String owner, Invocation call) {
         fees.settle(open, countsAs, /* warranty= */ 0, call);
         undelivered.put(open.number(), verdict);
-        asClaimant(open, call).inQueueOf(owner).after(Duration.ZERO, new Delivery(open.number(), owner));
-    }
-
-    /** The timers and events of the result belong to the claimant. */
-    Invocation asClaimant(CourtCase open, Invocation call) {
-        return service.invocation(call.ordered().as(open.matter().claimant()), call.context());
+        call.onBehalfOf(open.matter().claimant())
+                .inQueueOf(owner)
+                .after(Duration.ZERO, new Delivery(open.number(), owner));
     }
 
     /** The timer's client is the claimant. */

@@ -2,7 +2,6 @@ package org.kingcobra.market;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.service.LeasedMap;
-import org.kingcobra.bft.state.Leases;
 
 /**
  * The limits that bound the size of the market's replicated state.
@@ -101,7 +100,7 @@ public final class MarketLimits {
         return body.size() + MESSAGE_OVERHEAD_BYTES;
     }
 
-    static Leases.Terms leases(int inAll, int perClient) {
-        return new Leases.Terms(inAll, perClient, Long.MAX_VALUE, GRACE_MICROS);
+    static LeasedMap.Terms leases(int inAll, int perClient) {
+        return new LeasedMap.Terms(inAll, perClient, Long.MAX_VALUE, GRACE_MICROS);
     }
 }

@@ -100,7 +100,7 @@ final class OfferCatalog {
         call.require(!types.contains(command.type()), MarketStatus.TYPE_ALREADY_DEFINED);
         call.require(
                 !command.terms().isDisputable()
-                        || call.context().findService(MarketCourt.class).isPresent(),
+                        || call.findService(MarketCourt.class).isPresent(),
                 MarketStatus.NO_COURT,
                 MarketReason.COURT_NOT_MOUNTED.with());
         retired.remove(command.type()).ifPresent(former -> {

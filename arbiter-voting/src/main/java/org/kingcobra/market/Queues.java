@@ -96,7 +96,7 @@ final class Queues {
         WorkQueue queue = queues.require(command.queue(), MarketStatus.QUEUE_UNKNOWN);
         int freeItems = queue.freeItems(command.body());
         call.require(freeItems > 0, MarketStatus.QUEUE_FULL);
-        long number = Math.max(queue.nextNumber(), call.context().idFloor());
+        long number = Math.max(queue.nextNumber(), call.idFloor());
         ready.put(new NamedPosition(command.queue(), number), new QueueItem(number, call.client(), 0, command.body()));
         queues.replace(command.queue(), queue.with(number, command.body()));
         queues.use(command.queue(), call);

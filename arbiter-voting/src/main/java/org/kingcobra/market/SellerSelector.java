@@ -78,7 +78,7 @@ final class SellerSelector {
 
     /** The best offer of an account that the order has not tried. Refuses if there is none, or if no seller covers its warranty. */
     ServiceOffer choose(ClientId buyer, PurchaseOrder order, List<ClientId> tried, Invocation call) {
-        Optional<MarketCourt> court = call.context().findService(MarketCourt.class);
+        Optional<MarketCourt> court = call.findService(MarketCourt.class);
         TypeTerms terms =
                 registry.requireType(order.type(), order.signed().schema()).terms();
         List<ServiceOffer> fitting = registry.offersOf(order.type())
@@ -119,7 +119,7 @@ final class SellerSelector {
     }
 
     ClientId account(ClientId key) {
-        return service.space().journal().storage().accounts().of(key);
+        return service.accountOf(key);
     }
 
     private Set<ClientId> setBack(TypeId type, ClientId buyer, Invocation call) {
@@ -133,9 +133,7 @@ final class SellerSelector {
 
     /** A key that the group no longer serves can neither reply nor withdraw its offers. */
     boolean maySell(ClientId provider, Invocation call) {
-        return call.standing(provider) == Standing.GOOD
-                && !call.context().isRevoked(provider)
-                && !service.space().journal().storage().accounts().isSuspended(provider);
+        return call.standing(provider) == Standing.GOOD && !call.isRevoked(provider) && !call.isPartySuspended(provider);
     }
 
     static boolean isCovered(ServiceOffer offer, ClientId buyer, Invocation call) {

@@ -21,6 +21,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Enrol;
@@ -141,7 +142,7 @@ class AttackTest {
         final StorageBudget storage;
 
         Park(Definition service) {
-            storage = service.space().journal().storage();
+            storage = Services.unwrap(service, StateSpace.class).journal().storage();
             service.command(
                     Accuse.class,
                     (unused, call) ->

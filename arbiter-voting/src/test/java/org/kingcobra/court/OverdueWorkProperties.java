@@ -33,7 +33,6 @@ import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceZone;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.court.CourtCommands.Contest;
@@ -192,7 +191,7 @@ class OverdueWorkProperties {
                     "leases",
                     Long.class,
                     String.class,
-                    new Leases.Terms(64, 64, CourtFixture.micros(Duration.ofHours(1)), 0),
+                    new LeasedMap.Terms(64, 64, CourtFixture.micros(Duration.ofHours(1)), 0),
                     (removed, call) -> note("lease " + removed.key(), call));
             Disputes<Long> claims =
                     Disputes.declare(service, "late", Long.class, (id, verdict, call) -> note("verdict " + id, call));

@@ -13,6 +13,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
@@ -54,7 +55,7 @@ final class PartyMarket {
                 Services.mount("probe", service -> {
                     declareAccuse(service);
                     declareConvict(service);
-                    return new Probe(service.space().journal().storage());
+                    return new Probe(Services.unwrap(service, StateSpace.class).journal().storage());
                 }));
         storage = harness.service(Probe.class).storage;
         storage.limitTo(STORAGE_BYTES);

@@ -21,6 +21,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.StakeRegistry;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -32,6 +33,7 @@ import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.StakeRegistry;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
@@ -72,7 +74,7 @@ final class MarketBench {
 
     /** A registry below the ledger, whose answers the test sets. */
     private record Stakes(Map<ClientId, Long> stakes, Set<ClientId> suspended)
-            implements Service, StakeRegistry, Context.StandingRegistry {
+            implements Service, StakeRegistry, Standing.Registry {
         @Override
         public Standing standing(ClientId key) {
             return suspended.contains(key) ? Standing.SUSPENDED : Standing.GOOD;

@@ -29,15 +29,8 @@ public interface Context {
         return Optional.empty();
     }
 
-    /** The standing of a key with the {@link StandingRegistry}; {@link Standing#GOOD} in a group that has none. */
-    default Standing standing(ClientId key) {
-        return findService(StandingRegistry.class)
-                .map(registry -> registry.standing(key))
-                .orElse(Standing.GOOD);
-    }
-
     /**
-     * A client's stake, in the unit of the first {@link StakeRegistry} below the caller; 0 if there is none. Keys cost
+     * A client's stake, in the unit of the first {@code StakeRegistry} below the caller; 0 if there is none. Keys cost
      * nothing, so scarce capacity goes to the clients with the highest stake.
      */
     default long stake(ClientId client) {
@@ -166,6 +159,14 @@ public interface Context {
         return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
     }
 
+    /** Whether the approval of this client alone passes a proposal. */
+    default boolean governsAlone(ClientId client) {
+        return configurations()
+                .flatMap(chain -> chain.newest().authority())
+                .filter(authority -> authority.isMetBy(List.of(keyOf(client))))
+                .isPresent();
+    }
+
     /** The group's id. It throws where the service runs without a group. */
     default Digest groupId() {
         return configurations().orElseThrow().groupId();
@@ -200,18 +201,6 @@ public interface Context {
      * @throws RefusedException if the topic exceeds 256 bytes of UTF-8
      */
     void publish(String topic, ByteString payload);
-
-    /** Implemented by the typed service that keeps members and sentences. See {@link Context#standing}. */
-    interface StandingRegistry {
-        /** The key's standing at the current command. */
-        Standing standing(ClientId key);
-    }
-
-    /** Implemented by a service that knows the stakes of clients, such as their money. See {@link Context#stake}. */
-    interface StakeRegistry {
-        /** The client's stake. It is never negative, and splitting it among several keys does not raise the sum. */
-        long stake(ClientId client);
-    }
 
     /** Logs a bug of the service without changing the command's result. A test fails for it, as for a thrown exception. */
     default void reportBug(RuntimeException bug) {

@@ -1,5 +1,7 @@
 package org.kingcobra.bft;
 
+import org.kingcobra.bft.model.ClientId;
+
 /** The standing of a key with the group's court. Services ask {@code Invocation.standing}. */
 public enum Standing {
     /** The key is a member under no sentence, or the group has no court. */
@@ -7,5 +9,11 @@ public enum Standing {
     /** The key has no full bond, or it is leaving. It has done nothing wrong, but it has nothing to lose either. */
     UNBONDED,
     /** The key is under a sentence. It may not sell, judge or cite. It may still transfer its coins. */
-    SUSPENDED
+    SUSPENDED;
+
+    /** Implemented by the service that keeps members and sentences. */
+    public interface Registry {
+        /** The key's standing at the current command. */
+        Standing standing(ClientId key);
+    }
 }

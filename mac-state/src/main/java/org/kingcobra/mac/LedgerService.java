@@ -12,6 +12,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.StakeRegistry;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;

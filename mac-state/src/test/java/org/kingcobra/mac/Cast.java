@@ -32,6 +32,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -217,7 +218,7 @@ final class Cast {
 
     private final class Shop {
         Shop(Definition service) {
-            work = service.space().work();
+            work = Services.unwrap(service, StateSpace.class).work();
             service.action(Run.class, (run, call) -> scripts.get(run.script()).accept(call));
             service.timer(Run.class, (run, call) -> scripts.get(run.script()).accept(call));
             for (Class<?> type :

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.idempotency.IdempotencyService;
@@ -30,6 +31,7 @@ import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
@@ -187,7 +189,7 @@ class MoneyTest {
             cast.done(
                     BOB,
                     cast.script(call -> assertTrue(
-                            call.context().forward(NamedRequest.TAG, payload).is(LedgerStatus.ONLY_FOR_SERVICES))));
+                            Services.unwrap(call, Context.class).forward(NamedRequest.TAG, payload).is(LedgerStatus.ONLY_FOR_SERVICES))));
         }
         cast.refusedViaShop(LedgerStatus.NOT_GRANTED, BOB, new HoldFor(ALICE.id(), hold));
     }

@@ -20,12 +20,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
@@ -90,7 +92,7 @@ class WorkLimitTest {
     }
 
     private static Consumer<Invocation> asClient(Command<?> command) {
-        return call -> call.context()
+        return call -> Services.unwrap(call, Context.class)
                 .forward(NamedRequest.TAG, NamedRequest.payloadOf(command))
                 .orThrow();
     }

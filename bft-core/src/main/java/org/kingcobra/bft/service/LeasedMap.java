@@ -7,14 +7,48 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Leases;
-import org.kingcobra.bft.state.Leases.Admission;
+import org.kingcobra.bft.service.Leases.Admission;
 
 /**
- * A map whose entries clients hold on lease, by the rules of {@link Leases}: each has an owner, their number is bounded,
+ * A map whose entries clients hold on lease, such as topics or queues. Each entry has an owner, their number is bounded,
  * and an unused one expires. {@link Definition#leasedMap} makes it. The idle time counts as a delay of {@link Invocation#after} does.
+ *
+ * <p>When all leases are taken, a newcomer displaces a lease whose owner has less {@linkplain StakeRegistry stake} per lease than the newcomer
+ * will have. The owner with the least yields first, and among equals the newest lease.
+ *
+ * <p>A lease is in use until it was unused for the grace period. Two kinds are safe while they are in use: those of
+ * owners with as much stake, and the older half of all leases. So keys that cost nothing cannot lock out a client with
+ * stake, and a small stake takes at most half of the existing leases.
  */
 public final class LeasedMap<K, V> {
+    /**
+     * The number of leases, and how long each is kept.
+     *
+     * @param places the most leases in all
+     * @param placesPerOwner the most leases of one owner
+     * @param idleMicros the running time after which an unused lease expires; {@link Long#MAX_VALUE} for never
+     * @param graceMicros the running time for which an unused lease is safe from owners with equal stake
+     */
+    public record Terms(int places, int placesPerOwner, long idleMicros, long graceMicros) {
+        /**
+         * Checks the terms.
+         *
+         * @throws IllegalArgumentException if a count is below 1, or the grace is not from 0 to the idle time
+         */
+        public Terms {
+            checkArgument(
+                    places >= 1 && placesPerOwner >= 1,
+                    "expected at least 1 lease, got %s, %s",
+                    places,
+                    placesPerOwner);
+            checkArgument(
+                    idleMicros >= graceMicros && graceMicros >= 0,
+                    "expected a grace of 0 to %s us, got %s",
+                    idleMicros,
+                    graceMicros);
+        }
+    }
+
     /**
      * An entry that has ended without its owner's command.
      *
@@ -31,7 +65,7 @@ public final class LeasedMap<K, V> {
 
     LeasedMap(
             ServiceMap<K, V> entries,
-            Leases.Terms terms,
+            Terms terms,
             DelayStarts delays,
             BiConsumer<Removed<K, V>, Invocation> onRemoval) {
         this.entries = entries;

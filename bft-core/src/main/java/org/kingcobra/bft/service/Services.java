@@ -225,6 +225,68 @@ public final class Services {
         return (service instanceof Dispatcher typed ? typed.implementation() : service).getClass();
     }
 
+    /**
+     * Lists the entire state of a typed service. Call it between commands, and consume the stream before the next
+     * command, because the stream reads the state lazily.
+     *
+     * @param service a running instance, for example from {@link #define}
+     * @return the contents of the maps and cells, followed by the timers; empty if the service is not typed
+     */
+    @API(status = API.Status.INTERNAL)
+    public static Stream<StateEntry> entries(Service service) {
+        return service instanceof TypedService typed
+                ? Stream.concat(typed.state().entries(), typed.timers().entries())
+                : Stream.empty();
+    }
+
+    /**
+     * Lists the pending timers of a typed service. Call it between commands.
+     *
+     * @param service a running instance, for example from {@link #define}
+     * @return the timers in the order of their due times; empty if the service is not typed
+     */
+    @API(status = API.Status.INTERNAL)
+    public static List<StateEntry> timers(Service service) {
+        return service instanceof TypedService typed ? typed.timers().entries().toList() : List.of();
+    }
+
+    /**
+     * Lists the listeners and timers of a typed service that have never run to their end in this instance.
+     *
+     * @param service a running instance, for example from {@link #define}
+     * @return descriptions such as {@code the timer Expiry}; empty if the service is not typed
+     */
+    @API(status = API.Status.INTERNAL)
+    public static List<String> idleHandlers(Service service) {
+        return service instanceof TypedService typed ? typed.idleHandlers() : List.of();
+    }
+
+    /**
+     * For the service of request ids, the simulator and tests: returns the internal storage of a service.
+     *
+     * @param <T> an internal type
+     * @param service the service's definition
+     * @param type the class of the state space, whose own collections count against no storage quota
+     * @return the state space
+     */
+    @API(status = API.Status.INTERNAL)
+    public static <T> T unwrap(Definition service, Class<T> type) {
+        return type.cast(service.space());
+    }
+
+    /**
+     * For the service of request ids, the simulator and tests: returns the internal context of a command.
+     *
+     * @param <T> an internal type
+     * @param call the current command
+     * @param type the class of the context
+     * @return the context, which is valid only until the handler returns
+     */
+    @API(status = API.Status.INTERNAL)
+    public static <T> T unwrap(Invocation call, Class<T> type) {
+        return type.cast(call.context());
+    }
+
     private static TypedService dryRun(Function<Definition, ?> factory, Map<String, String> settings) {
         return new TypedService(new StateSpace("the service", new Journal()), factory, settings);
     }

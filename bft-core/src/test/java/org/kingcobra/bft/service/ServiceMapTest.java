@@ -16,7 +16,6 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class ServiceMapTest {
@@ -56,7 +55,7 @@ class ServiceMapTest {
                     "names",
                     String.class,
                     Long.class,
-                    new Leases.Terms(3, 2, 100_000_000, 50_000_000),
+                    new LeasedMap.Terms(3, 2, 100_000_000, 50_000_000),
                     (removed, call) -> call.publish(new LeaseExpired(removed.key(), removed.owner())));
             service.action(Put.class, (put, call) -> {
                 List<String> items = new ArrayList<>(List.of("x".repeat(put.size())));

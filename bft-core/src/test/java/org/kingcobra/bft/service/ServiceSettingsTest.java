@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A replica whose constructor has chosen another value does not start, and names it. */
@@ -65,7 +64,7 @@ class ServiceSettingsTest {
                                 "rooms",
                                 Long.class,
                                 Long.class,
-                                new Leases.Terms(value, 1, 1, 1),
+                                new LeasedMap.Terms(value, 1, 1, 1),
                                 (removed, call) -> {})),
                 named("first contents of cash", (service, value) -> service.cell("cash", Integer.class, value - 1)),
                 named(

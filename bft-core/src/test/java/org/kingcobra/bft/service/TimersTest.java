@@ -25,7 +25,6 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class TimersTest {
@@ -56,7 +55,7 @@ class TimersTest {
                     "leases",
                     String.class,
                     String.class,
-                    new Leases.Terms(4, 4, 64_000_000, 0),
+                    new LeasedMap.Terms(4, 4, 64_000_000, 0),
                     (removed, call) -> test.runs.add(removed.key()));
             service.temporaryRefusals(Refusal.NOT_YET);
             service.action(Act.class, (act, call) -> test.command.accept(call));

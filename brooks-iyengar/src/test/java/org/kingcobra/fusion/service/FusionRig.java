@@ -163,7 +163,7 @@ final class FusionRig {
     /** The rounds that were published so far. */
     List<ClosedRound> published() {
         return harness.events().stream()
-                .filter(event -> event.topic().startsWith(FusionService.topic("")))
+                .filter(event -> event.topic().startsWith(NamedRequest.topic(ClosedRound.class, "")))
                 .map(event -> RecordCodec.of(ClosedRound.class)
                         .tryDecode(event.payload())
                         .orElseThrow())

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -140,7 +141,7 @@ class OwnershipTest {
                 new IncludeSensor(TRUCK, "a"))) {
             assertRefused(FusionStatus.NOT_THE_OWNER, () -> carrier.call(attack));
             assertRefused(FusionStatus.NOT_THE_OWNER, () -> inRival(attack));
-            handler = call -> assertTrue(call.context()
+            handler = call -> assertTrue(Services.unwrap(call, Context.class)
                     .forward(NamedRequest.TAG, NamedRequest.payloadOf(attack))
                     .is(FusionStatus.NOT_THE_OWNER));
             carrier.call(new InFleet());

@@ -310,13 +310,33 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            mac.. market.. court.. fusion.. | bft.internal..
-            market                          | court.. advice.. fusion.. market.typed market.internal
-            bench.measure                    | bft.. sim.. mac.. cli.. bench.compare bench.peer
-            bench.*..                        | bench
+            market        | court.. advice.. fusion.. market.typed market.internal
+            bench.measure | bft.. sim.. mac.. cli.. bench.compare bench.peer
+            bench.*..     | bench
             """)
     void packagesDoNotUseThoseAboveThem(String users, String used) {
         forbid(in(users), in(used));
+    }
+
+    /** So the typed API is shown to suffice for real services. */
+    @Test
+    void theStandardServicesUseOnlyWhatAUsersServiceCanUse() {
+        DescribedPredicate<JavaClass> lowLevel = in("bft.internal.. bft.state")
+                .or(called("Service Context NamedRequest RequestedOperation"))
+                .and(not(called("MalformedStateException")));
+        forbid(in(SERVICES), lowLevel);
+        noClasses()
+                .that(in(SERVICES))
+                .should()
+                .callMethodWhere(describe(
+                        "is an internal method of the typed API",
+                        (JavaCall<?> call) -> in("bft.service").test(call.getTargetOwner())
+                                && call.getTarget()
+                                        .resolveMember()
+                                        .flatMap(member -> member.tryGetAnnotationOfType(API.class))
+                                        .filter(api -> api.status() == API.Status.INTERNAL)
+                                        .isPresent()))
+                .check(all);
     }
 
     /** Optional libraries stay optional, and heavy ones stay in one place. */

@@ -3,24 +3,19 @@ package org.kingcobra.mac.exchange;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
+import java.util.stream.Stream;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.MapRange;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.Validity;
 
 /**
  * Limit order books with price-time priority, one per symbol. A trade takes the resting order's price. An order that
  * meets its owner's resting order cancels that one. No book is ever crossed. Each match takes logarithmic time.
- * Not thread-safe. Source: Harris, Trading and Exchanges, chapter 6.
+ * The books are state of the {@link StockExchange}. Source: Harris, Trading and Exchanges, chapter 6.
  */
 public final class OrderBook {
     /**
@@ -57,41 +52,21 @@ public final class OrderBook {
         default void cancelled(LimitOrder resting) {}
     }
 
-    /** The rank is an ask's price, or a bid's negated price. */
-    private record Priority(String symbol, Side side, long rank, long id) implements Comparable<Priority> {
-        static final Comparator<Priority> BEST_FIRST = Comparator.comparing(Priority::symbol)
-                .thenComparing(Priority::side)
-                .thenComparingLong(Priority::rank)
-                .thenComparingLong(Priority::id);
-
+    /** The best order of a side sorts first. The rank is an ask's price, or a bid's negated price. */
+    private record Priority(String symbol, Side side, long rank, long id) {
         static Priority of(LimitOrder order) {
             return new Priority(
                     order.symbol(), order.side(), order.buys() ? -order.price() : order.price(), order.id());
         }
-
-        @Override
-        public int compareTo(Priority other) {
-            return BEST_FIRST.compare(this, other);
-        }
     }
 
-    private final NavigableMap<Priority, LimitOrder> resting;
-    private final BiConsumer<Priority, LimitOrder> put;
-    private final Consumer<Priority> remove;
+    private final ServiceMap<Priority, LimitOrder> resting;
 
-    /** Creates empty books in memory, without money or limits. */
-    public OrderBook() {
-        resting = new TreeMap<>();
-        put = resting::put;
-        remove = resting::remove;
-    }
-
-    OrderBook(StateSpace space) {
-        ReplicatedMap<Priority, LimitOrder> orders =
-                space.map("book", RecordCodec.of(Priority.class), RecordCodec.of(LimitOrder.class));
-        resting = orders.view();
-        put = orders::put;
-        remove = orders::remove;
+    /** Declare this before the service's other maps, from which {@code govern free} could otherwise remove nothing. */
+    OrderBook(Definition service) {
+        resting = service.map("book", Priority.class, LimitOrder.class);
+        // Shares or coins back each order, so a former party's orders stay until they expire.
+        service.sweepOnly(resting, (order, cancelTimer) -> {});
     }
 
     /**
@@ -99,18 +74,16 @@ public final class OrderBook {
      *
      * @throws IllegalArgumentException if it is in the book already
      */
-    public Placement place(LimitOrder order, Validity validity) {
-        return place(order, validity, new Clearing() {});
-    }
-
     Placement place(LimitOrder order, Validity validity, Clearing clearing) {
         checkArgument(remainder(order).isEmpty(), "expected a new order, got order %s again", order.id());
-        NavigableMap<Priority, LimitOrder> crossing = upTo(
-                order.symbol(), order.side().opposite(), -Priority.of(order).rank());
+        Side opposite = order.side().opposite();
+        MapRange<Priority, LimitOrder> crossing = resting.withPrefix(order.symbol(), opposite)
+                .upTo(new Priority(order.symbol(), opposite, -Priority.of(order).rank(), Long.MAX_VALUE));
+        Optional<LimitOrder> next = crossing.values().findFirst();
         List<LimitOrder> fills = new ArrayList<>();
         long left = order.quantity();
-        while (left > 0 && !crossing.isEmpty() && clearing.mayContinue()) {
-            LimitOrder best = crossing.firstEntry().getValue();
+        while (left > 0 && next.isPresent() && clearing.mayContinue()) {
+            LimitOrder best = next.get();
             LimitOrder fill = best.withQuantity(Math.min(left, best.quantity()));
             if (!best.owner().equals(order.owner()) && clearing.settle(fill)) {
                 fills.add(fill);
@@ -120,43 +93,36 @@ public final class OrderBook {
                 setQuantity(best, 0);
                 clearing.cancelled(best);
             }
+            // A search from the start would pay again for each removed entry that it has passed.
+            next = crossing.after(Priority.of(best)).values().findFirst();
         }
-        boolean rests = left > 0 && crossing.isEmpty() && validity == Validity.GOOD_TILL_CANCELLED;
+        boolean rests = left > 0 && next.isEmpty() && validity == Validity.GOOD_TILL_CANCELLED;
         setQuantity(order, rests ? left : 0);
         return new Placement(order, fills, rests);
     }
 
     /** The part of an order that is still in the book. */
-    public Optional<LimitOrder> remainder(LimitOrder order) {
-        return Optional.ofNullable(resting.get(Priority.of(order)));
+    Optional<LimitOrder> remainder(LimitOrder order) {
+        return resting.get(Priority.of(order));
     }
 
     /** Removes and returns the {@link #remainder}. */
-    public Optional<LimitOrder> cancel(LimitOrder order) {
+    Optional<LimitOrder> cancel(LimitOrder order) {
         Optional<LimitOrder> remainder = remainder(order);
         setQuantity(order, 0);
         return remainder;
     }
 
-    /** A live view of one side, best order first. */
-    public Iterable<LimitOrder> orders(String symbol, Side side) {
-        return Collections.unmodifiableCollection(
-                upTo(symbol, side, Long.MAX_VALUE).values());
-    }
-
-    private NavigableMap<Priority, LimitOrder> upTo(String symbol, Side side, long rank) {
-        return resting.subMap(
-                new Priority(symbol, side, Long.MIN_VALUE, 0),
-                true,
-                new Priority(symbol, side, rank, Long.MAX_VALUE),
-                true);
+    /** The orders of one side, best first. */
+    Stream<LimitOrder> orders(String symbol, Side side) {
+        return resting.withPrefix(symbol, side).values();
     }
 
     private void setQuantity(LimitOrder order, long quantity) {
         if (quantity == 0) {
-            remove.accept(Priority.of(order));
+            resting.remove(Priority.of(order));
         } else {
-            put.accept(Priority.of(order), order.withQuantity(quantity));
+            resting.put(Priority.of(order), order.withQuantity(quantity));
         }
     }
 }

@@ -1,9 +1,9 @@
 /**
  * A replicated stock exchange, in which consensus determines the time priority of orders.
  *
- * <p>Start with {@link OrderBook}, a deterministic matching engine with price-time priority, which is not thread-safe.
- * {@link StockExchange} runs it as a service, and settles shares against the ledger's coins atomically. Clients send
- * the {@link ExchangeRequests}, and {@link CapitalisationIndex} computes a stock index.
+ * <p>Start with {@link StockExchange}. It matches orders in an {@link OrderBook} with price-time priority, and settles
+ * shares against the ledger's coins atomically. Clients send the {@link ExchangeRequests}, and
+ * {@link CapitalisationIndex} computes a stock index.
  *
  * <p>The exchange requires a {@link org.kingcobra.mac.Ledger} in the same group. See
  * {@code docs/reference/exchange.md}.

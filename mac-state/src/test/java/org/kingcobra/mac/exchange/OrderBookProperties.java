@@ -11,14 +11,18 @@ import java.util.Optional;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.Validity;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
 
 class OrderBookProperties {
     /** Trades one share at a time, and scans all orders in order of arrival for each. */
-    private static Placement bruteForce(List<LimitOrder> book, LimitOrder order, Validity validity) {
+    static Placement bruteForce(List<LimitOrder> book, LimitOrder order, Validity validity) {
         List<LimitOrder> fills = new ArrayList<>();
         int sign = order.buys() ? 1 : -1;
         long left = order.quantity();
@@ -56,10 +60,19 @@ class OrderBookProperties {
                 rests);
     }
 
+    record Trade(long seed) implements Command<Done> {}
+
     @Property(tries = 60)
     void matchingEqualsBruteForceAndNeverLeavesACrossedBook(@ForAll long seed) {
-        Random random = new Random(seed);
-        OrderBook book = new OrderBook();
+        ServiceHarness harness = ServiceHarness.with(Services.mount("book", service -> {
+            OrderBook book = new OrderBook(service);
+            service.action(Trade.class, (trade, call) -> compareWithBruteForce(book, new Random(trade.seed())));
+            return book;
+        }));
+        harness.client("trader").call(new Trade(seed));
+    }
+
+    private static void compareWithBruteForce(OrderBook book, Random random) {
         List<LimitOrder> model = new ArrayList<>();
         for (int id = 1; id <= 60; id++) {
             ClientId owner = new ClientId(
@@ -72,7 +85,7 @@ class OrderBookProperties {
                     1L + random.nextInt(4),
                     1L + random.nextInt(5));
             Validity validity = random.nextInt(5) == 0 ? Validity.IMMEDIATE_OR_CANCEL : Validity.GOOD_TILL_CANCELLED;
-            assertEquals(bruteForce(model, order, validity), book.place(order, validity));
+            assertEquals(bruteForce(model, order, validity), book.place(order, validity, new OrderBook.Clearing() {}));
             if (!model.isEmpty() && random.nextInt(6) == 0) {
                 LimitOrder gone = model.remove(random.nextInt(model.size()));
                 assertEquals(Optional.of(gone), book.cancel(gone));

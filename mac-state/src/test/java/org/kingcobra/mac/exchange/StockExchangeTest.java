@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.exchange.LimitOrder.Validity.GOOD_TILL_CANCELLED;
 import static org.kingcobra.mac.exchange.LimitOrder.Validity.IMMEDIATE_OR_CANCEL;
 
-import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -36,7 +36,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Rational;
-import org.kingcobra.bft.state.Leases;
+import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
@@ -69,7 +69,7 @@ class StockExchangeTest {
 
     private void open(int places, int placesPerOwner) {
         replica = ServiceHarness.with(
-                LEDGER, StockExchange.mount(ISSUER.id(), new Leases.Terms(places, placesPerOwner, 1_000, 1_000)));
+                LEDGER, StockExchange.mount(ISSUER.id(), new LeasedMap.Terms(places, placesPerOwner, 1_000, 1_000)));
         replica.advanceTo(START_MICROS);
         done(as(ISSUER).submit(new ListStock(STOCK)));
     }
@@ -151,7 +151,7 @@ class StockExchangeTest {
     void randomTradingFollowsThePlainBookAndConservesSharesAndMoneyAcrossARestore() {
         open(99, 99);
         Random random = new Random(1);
-        OrderBook model = new OrderBook();
+        List<LimitOrder> model = new ArrayList<>();
         List<Identity> traders = List.of(ISSUER, ANN, BOB);
         Map<ClientId, Long> shares = new TreeMap<>(Map.of(ISSUER.id(), 1_000L));
         Map<ClientId, Long> money = new TreeMap<>();
@@ -166,7 +166,7 @@ class StockExchangeTest {
                 continue;
             }
             LimitOrder order = answer.orThrow().order();
-            assertEquals(model.place(order, GOOD_TILL_CANCELLED), answer.orThrow());
+            assertEquals(OrderBookProperties.bruteForce(model, order, GOOD_TILL_CANCELLED), answer.orThrow());
             money.merge(sender.id(), order.buys() ? 5L * price * quantity : 0, Long::sum);
             for (LimitOrder fill : answer.orThrow().fills()) {
                 for (LimitOrder party : List.of(order, fill)) {
@@ -176,13 +176,16 @@ class StockExchangeTest {
                 }
             }
             assertEquals(
-                    Streams.stream(model.orders("KC", Side.BUY))
+                    model.stream()
+                            .filter(LimitOrder::buys)
                             .mapToLong(bid -> 5 * bid.price() * bid.quantity())
                             .sum(),
                     ledger().supply().escrowed());
         }
         assertEquals(
-                Streams.stream(model.orders("KC", Side.SELL))
+                model.stream()
+                        .filter(order -> !order.buys())
+                        .sorted(Comparator.comparingLong(LimitOrder::price))
                         .map(ask -> ask.owner().equals(ANN.id()) ? ask : ask.anonymous())
                         .toList(),
                 done(as(ANN).submit(new OrdersOf("KC", Side.SELL, 0))));

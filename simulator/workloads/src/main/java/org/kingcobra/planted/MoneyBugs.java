@@ -100,7 +100,7 @@ final class MoneyBugs {
                         "the market counts tries and setbacks by key instead of by party",
                         new Edit(
                                 "org.kingcobra.market.SellerSelector",
-                                "return service.space().journal().storage().accounts().of(key);",
+                                "return service.accountOf(key);",
                                 "return key;")),
                 bug(
                         "one-party-locks-all-warranties",

@@ -302,7 +302,7 @@ final class ServiceBugs {
                 bug(
                         "verdict-handler-acts-for-another-client",
                         "a service gets its verdict as the client that took the last step, and could spend its coins",
-                        new Edit(COURT + "ServiceDisputes", ".as(open.matter().claimant())", "")),
+                        new Edit(COURT + "ServiceDisputes", ".onBehalfOf(open.matter().claimant())", "")),
                 bug(
                         "seller-paid-after-conceding",
                         "a seller that concedes a dispute gets the price",

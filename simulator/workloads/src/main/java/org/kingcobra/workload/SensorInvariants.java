@@ -6,6 +6,7 @@ import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
@@ -56,7 +57,7 @@ final class SensorInvariants implements Check {
     }
 
     private static List<ClosedRound> closedIn(Executed event, String channel) {
-        String topic = FusionService.topic(channel);
+        String topic = NamedRequest.topic(ClosedRound.class, channel);
         return event.execution().leaves().stream()
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
                 .map(leaf -> ExecutorOutput.event(leaf, ClosedRound.class).orElseThrow())

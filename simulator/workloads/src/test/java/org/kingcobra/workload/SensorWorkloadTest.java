@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client.TopicEvent;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -102,7 +103,7 @@ class SensorWorkloadTest {
         measure();
         assertEquals(List.of(), found(HONEST));
         List<ClosedRound> rounds = harness.events().stream()
-                .filter(event -> event.topic().equals(FusionService.topic("room")))
+                .filter(event -> event.topic().equals(NamedRequest.topic(ClosedRound.class, "room")))
                 .map(event -> RecordCodec.of(ClosedRound.class)
                         .tryDecode(event.payload())
                         .orElseThrow())

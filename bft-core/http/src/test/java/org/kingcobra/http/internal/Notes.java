@@ -2,6 +2,7 @@ package org.kingcobra.http.internal;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
@@ -66,7 +67,7 @@ public final class Notes {
             Reply reply = wrap.hasId()
                     ? call.call(new ExecuteOnce("wrapped", NamedRequest.TAG, wrap.payload()))
                             .reply()
-                    : call.context().forward(NamedRequest.TAG, wrap.payload());
+                    : Services.unwrap(call, Context.class).forward(NamedRequest.TAG, wrap.payload());
             return reply.statusName();
         });
         service.retainEvents(1_000, 1 << 20);

@@ -56,7 +56,6 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.Leases;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -111,7 +110,7 @@ class HostilePartyTest {
                 "places",
                 Long.class,
                 String.class,
-                new Leases.Terms(PLACES, PLACES, Long.MAX_VALUE / 2, 1),
+                new LeasedMap.Terms(PLACES, PLACES, Long.MAX_VALUE / 2, 1),
                 (removed, call) -> {});
         service.action(Store.class, (store, call) -> texts.put(call.nextId(), store.text()));
         service.action(StoreLater.class, (store, call) -> call.after(Duration.ZERO, store.text()));

@@ -41,6 +41,7 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
 
 /** One release logs some batches, and another one replays them. Both give the same answers, with the same work. */
 class ChangedReleaseTest {
@@ -149,7 +150,7 @@ class ChangedReleaseTest {
                     service.map("map", Integer.class, Integer.class),
                     service.map("other", Integer.class, Integer.class),
                     service.cell("cell", Integer.class, 0),
-                    service.space().map("in-memory", Codec.LONG, Codec.LONG));
+                    Services.unwrap(service, StateSpace.class).map("in-memory", Codec.LONG, Codec.LONG));
             service.action(Open.class, (open, call) -> {
                 IntStream.range(0, 4)
                         .forEach(key -> Stream.of(state.map, state.other).forEach(map -> map.put(key, 5)));

@@ -19,7 +19,8 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.state.Leases;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.workload.consortium.FactoringApi.Desk;
 import org.kingcobra.workload.consortium.FactoringApi.Ending;
@@ -88,7 +89,7 @@ final class CarelessService {
                 "leased",
                 Integer.class,
                 String.class,
-                new Leases.Terms(2, 2, 1, hotfix == Hotfix.OF_LEASE_TERMS ? 1 : 0),
+                new LeasedMap.Terms(2, 2, 1, hotfix == Hotfix.OF_LEASE_TERMS ? 1 : 0),
                 (removed, call) -> {});
         service.capacity(hotfix == Hotfix.OF_CAPACITY ? 1 << 21 : 1 << 20);
         service.retainEvents(1, hotfix == Hotfix.OF_RETENTION ? 2 : 1);
@@ -164,8 +165,8 @@ final class CarelessService {
     }
 
     private void requireWork(Runnable use) {
-        long before = service.space().work().stepsLeft();
+        long before = Services.unwrap(service, StateSpace.class).work().stepsLeft();
         use.run();
-        checkState(before - service.space().work().stepsLeft() >= LARGE, "expected a large value to cost work");
+        checkState(before - Services.unwrap(service, StateSpace.class).work().stepsLeft() >= LARGE, "expected a large value to cost work");
     }
 }

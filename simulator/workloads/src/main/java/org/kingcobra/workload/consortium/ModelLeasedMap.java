@@ -9,14 +9,13 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.LeasedMap;
-import org.kingcobra.bft.state.Leases;
 import org.kingcobra.workload.consortium.FactoringApi.Bulletin;
 import org.kingcobra.workload.consortium.FactoringApi.Desk;
 import org.kingcobra.workload.consortium.FactoringApi.Reason;
 
 /** The model of a leased map whose owners have no stake. */
 final class ModelLeasedMap {
-    private static final Leases.Terms TERMS = Factoring.DESK_TERMS;
+    private static final LeasedMap.Terms TERMS = Factoring.DESK_TERMS;
 
     private record Lease(int number, Desk desk, ClientId owner, long openedMicros, long usedMicros) {}
 

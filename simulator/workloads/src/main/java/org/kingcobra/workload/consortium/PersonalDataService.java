@@ -68,8 +68,7 @@ final class PersonalDataService {
                         .collect(ImmutableMap.toImmutableMap(Map.Entry::getKey, Map.Entry::getValue))));
         service.command(
                 ShowKey.class,
-                (show, call) -> new KeyStanding(
-                        call.context().ownerOf(show.key()), call.context().isRevoked(show.key())));
+                (show, call) -> new KeyStanding(call.ownerOf(show.key()), call.isRevoked(show.key())));
         ServiceMap<ClientId, Long> visits = service.map("visits", ClientId.class, Long.class);
         service.command(
                 Visit.class, (visit, call) -> new Visits(call.client(), visits.update(call.client(), 0L, n -> n + 1)));

@@ -11,7 +11,6 @@ import org.kingcobra.bft.service.GroupSetting;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.state.Leases;
 import org.kingcobra.workload.consortium.FactoringApi.Reason;
 
 /** A service with a little of each resource that parties share. It rests until the {@link ResourceExhaustionAttack}. */
@@ -49,7 +48,7 @@ final class ScarceResourceService {
                 "stalls",
                 Long.class,
                 String.class,
-                new Leases.Terms(56, 56, TimeUnit.DAYS.toMicros(30), 1),
+                new LeasedMap.Terms(56, 56, TimeUnit.DAYS.toMicros(30), 1),
                 (removed, call) -> rented.update(removed.value(), 0L, count -> count - 1));
         BiConsumer<String, Invocation> keep =
                 (text, call) -> files.put(new FileId(Factoring.party(call), call.nextId()), text);

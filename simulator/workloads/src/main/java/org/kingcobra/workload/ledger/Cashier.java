@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.function.Function;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.mac.JointTransaction.Committed;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
@@ -49,7 +51,7 @@ final class Cashier {
         service.event(Overheard.class);
         service.event(TimerRan.class);
         service.command(PassOn.class, (order, call) -> {
-            Reply reply = call.context().call(order.request());
+            Reply reply = Services.unwrap(call, Context.class).call(order.request());
             if (!reply.isDone()) {
                 throw RefusedException.forHandler(reply);
             }
@@ -63,7 +65,7 @@ final class Cashier {
                         call.nowMicros(),
                         escrows(call::call),
                         due.request(),
-                        call.context().call(due.request()))));
+                        Services.unwrap(call, Context.class).call(due.request()))));
         service.on(EscrowReleased.class, (event, call) -> call.publish(Overheard.of(event)));
         service.on(DoubleSpendAttempted.class, (event, call) -> call.publish(Overheard.of(event)));
         service.on(

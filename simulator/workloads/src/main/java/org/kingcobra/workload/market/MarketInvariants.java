@@ -29,7 +29,6 @@ import org.kingcobra.court.CourtCommands.TurnDue;
 import org.kingcobra.court.CourtService;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
-import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerService;
@@ -226,7 +225,7 @@ final class MarketInvariants implements Check {
     }
 
     private void rounds(Executed event) {
-        String topic = FusionService.topic(SensorActivity.CHANNEL);
+        String topic = NamedRequest.topic(ClosedRound.class, SensorActivity.CHANNEL);
         event.execution().leaves().stream()
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
                 .flatMap(leaf -> ExecutorOutput.event(leaf, ClosedRound.class).stream())

@@ -1,4 +1,4 @@
-package org.kingcobra.bft.state;
+package org.kingcobra.bft.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,9 +13,12 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
-import org.kingcobra.bft.state.Leases.Admission;
-import org.kingcobra.bft.state.Leases.Outcome;
-import org.kingcobra.bft.state.Leases.Terms;
+import org.kingcobra.bft.service.LeasedMap.Terms;
+import org.kingcobra.bft.service.Leases.Admission;
+import org.kingcobra.bft.service.Leases.Outcome;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.StateSpace;
 
 class LeasesTest {
     private static final ClientId ALICE = client(1);

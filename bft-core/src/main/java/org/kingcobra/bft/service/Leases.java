@@ -1,6 +1,5 @@
-package org.kingcobra.bft.state;
+package org.kingcobra.bft.service;
 
-import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.common.math.LongMath;
@@ -15,54 +14,26 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.LeasedMap.Terms;
+import org.kingcobra.bft.state.Accounts;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.StorageBudget;
+import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * Leases on things that clients ask a service to keep, such as topics or queues. Each lease has an owner, and
- * expires when it is unused for too long.
- *
- * <p>When all leases are taken, a newcomer displaces a lease whose owner has less stake per lease than the newcomer
- * will have. The owner with the least yields first, and among equals the newest lease.
- *
- * <p>A lease is in use until it was unused for the grace period. Two kinds are safe while they are in use: those of
- * owners with as much stake, and the older half of all leases. So keys that cost nothing cannot lock out a client with
- * stake, and a small stake takes at most half of the existing leases.
+ * The owners and the times of use of the entries of a {@link LeasedMap}, which states the rules.
  *
  * @param <K> the key of a lease. It is immutable, and its order is consistent with equals
  */
-public final class Leases<K extends Comparable<K>> {
+final class Leases<K extends Comparable<K>> {
     /** The cost in steps of examining one lease when all are taken. */
     private static final int SCAN_STEPS = 16;
 
-    /**
-     * The number of leases, and how long each is kept.
-     *
-     * @param places the most leases in all
-     * @param placesPerOwner the most leases of one owner
-     * @param idleMicros the running time after which an unused lease expires; {@link Long#MAX_VALUE} for never
-     * @param graceMicros the running time for which an unused lease is safe from owners with equal stake
-     */
-    public record Terms(int places, int placesPerOwner, long idleMicros, long graceMicros) {
-        /**
-         * Checks the terms.
-         *
-         * @throws IllegalArgumentException if a count is below 1, or the grace is not from 0 to the idle time
-         */
-        public Terms {
-            checkArgument(
-                    places >= 1 && placesPerOwner >= 1,
-                    "expected at least 1 lease, got %s, %s",
-                    places,
-                    placesPerOwner);
-            checkArgument(
-                    idleMicros >= graceMicros && graceMicros >= 0,
-                    "expected a grace of 0 to %s us, got %s",
-                    idleMicros,
-                    graceMicros);
-        }
-    }
-
     /** Whether a lease was granted. */
-    public enum Admission {
+    enum Admission {
         ADMITTED,
         /** The owner has the most leases that one owner may have. */
         QUOTA_EXHAUSTED,
@@ -76,7 +47,7 @@ public final class Leases<K extends Comparable<K>> {
      * @param displaced the key whose lease went to the newcomer. The caller removes its data
      * @param formerOwner the owner of that lease
      */
-    public record Outcome<K>(Admission admission, Optional<K> displaced, Optional<ClientId> formerOwner) {
+    record Outcome<K>(Admission admission, Optional<K> displaced, Optional<ClientId> formerOwner) {
         static <K> Outcome<K> refused(Admission reason) {
             return new Outcome<>(reason, Optional.empty(), Optional.empty());
         }
@@ -140,7 +111,7 @@ public final class Leases<K extends Comparable<K>> {
     private final ReplicatedMap<ClientId, Long> owned;
 
     /** Declares three collections in the space, whose names begin with {@code collection}. */
-    public Leases(StateSpace space, String collection, Codec<K> keys, Terms terms) {
+    Leases(StateSpace space, String collection, Codec<K> keys, Terms terms) {
         this.terms = terms;
         this.work = space.work();
         this.group = space.journal().storage();
@@ -155,15 +126,15 @@ public final class Leases<K extends Comparable<K>> {
      * @param nowMicros running time
      * @param stakes each client's stake, usually {@code Context::stake}
      */
-    public Outcome<K> open(K key, ClientId owner, long nowMicros, ToLongFunction<ClientId> stakes) {
+    Outcome<K> open(K key, ClientId owner, long nowMicros, ToLongFunction<ClientId> stakes) {
         check(!leases.contains(key), "%s has a lease already", key);
         long others = owned.getOrDefault(owner, 0L);
-        if (others >= terms.placesPerOwner) {
+        if (others >= terms.placesPerOwner()) {
             return Outcome.refused(Admission.QUOTA_EXHAUSTED);
         }
         Optional<K> displaced = Optional.empty();
         Optional<ClientId> formerOwner = Optional.empty();
-        if (leases.size() >= terms.places) {
+        if (leases.size() >= terms.places()) {
             displaced = yielding(owner, nowMicros, stakes);
             if (displaced.isEmpty()) {
                 return Outcome.refused(Admission.FULL);
@@ -185,7 +156,7 @@ public final class Leases<K extends Comparable<K>> {
             owned.view().forEach((key, places) -> held.merge(accounts.of(key), places, Long::sum));
         }
         ToLongFunction<ClientId> excess =
-                key -> held.getOrDefault(accounts.of(key), 0L) - accounts.equalPart(accounts.of(key), terms.places / 2);
+                key -> held.getOrDefault(accounts.of(key), 0L) - accounts.equalPart(accounts.of(key), terms.places() / 2);
         if (excess.applyAsLong(owner) < 0) {
             return leases.view().entrySet().stream()
                     .map(each ->
@@ -215,7 +186,7 @@ public final class Leases<K extends Comparable<K>> {
                 .map(candidate -> new Standing<>(
                         shares.getOrDefault(candidate.getValue().owner, 0L), candidate.getValue(), candidate.getKey()))
                 .filter(candidate -> {
-                    boolean isUnused = candidate.lease.usedMicros <= nowMicros - terms.graceMicros;
+                    boolean isUnused = candidate.lease.usedMicros <= nowMicros - terms.graceMicros();
                     boolean isOfTheLaterHalf = candidate.lease.openedMicros >= laterHalfMicros;
                     return candidate.share < stake
                             ? isUnused || isOfTheLaterHalf
@@ -238,7 +209,7 @@ public final class Leases<K extends Comparable<K>> {
     private record Standing<K>(long share, Lease lease, K key) {}
 
     /** Records that a lease was used. An unknown key is ignored. */
-    public void use(K key, long nowMicros) {
+    void use(K key, long nowMicros) {
         leases.get(key)
                 .filter(lease -> nowMicros > lease.usedMicros)
                 .ifPresent(lease -> put(key, new Lease(lease.owner, lease.openedMicros, nowMicros)));
@@ -255,7 +226,7 @@ public final class Leases<K extends Comparable<K>> {
      *
      * @throws java.util.NoSuchElementException if the key has none
      */
-    public void close(K key) {
+    void close(K key) {
         Lease lease = leases.get(key).orElseThrow();
         leases.remove(key);
         uses.remove(new Use<>(lease.usedMicros, key));
@@ -269,22 +240,22 @@ public final class Leases<K extends Comparable<K>> {
     }
 
     /** The owner of a lease; empty if the key has none. */
-    public Optional<ClientId> owner(K key) {
+    Optional<ClientId> owner(K key) {
         return leases.get(key).map(Lease::owner);
     }
 
     /** The number of an owner's leases. */
-    public long placesOf(ClientId owner) {
+    long placesOf(ClientId owner) {
         return owned.getOrDefault(owner, 0L);
     }
 
     /**
      * At most {@code most} expired leases, longest unused first. The caller removes their data and closes them.
      */
-    public List<K> expired(long nowMicros, int most) {
+    List<K> expired(long nowMicros, int most) {
 
         return uses.view().keySet().stream()
-                .takeWhile(use -> use.micros <= nowMicros - terms.idleMicros)
+                .takeWhile(use -> use.micros <= nowMicros - terms.idleMicros())
                 .limit(most)
                 .map(Use::key)
                 .toList();
@@ -294,15 +265,15 @@ public final class Leases<K extends Comparable<K>> {
      * The running time from which {@link #expired} has work, in microseconds; {@link Long#MAX_VALUE} if
      * there is no lease.
      */
-    public long nextExpiryMicros() {
+    long nextExpiryMicros() {
         if (uses.size() == 0) {
             return Long.MAX_VALUE;
         }
-        return LongMath.saturatedAdd(uses.view().firstKey().micros, terms.idleMicros);
+        return LongMath.saturatedAdd(uses.view().firstKey().micros, terms.idleMicros());
     }
 
     /** The number of leases. */
-    public int size() {
+    int size() {
         return leases.size();
     }
 }
