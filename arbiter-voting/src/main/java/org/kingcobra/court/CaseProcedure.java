@@ -23,6 +23,7 @@ import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.Panel.Ballot;
 import org.kingcobra.court.Verdict.Outcome;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.market.MarketService;
 import org.kingcobra.market.ReadAccess;
 
@@ -76,7 +77,8 @@ final class CaseProcedure {
         service.command(Dispute.class, (dispute, call) -> open(court.trades.claim(dispute, call), call));
         service.onlyForServices(CourtStatus.ONLY_FOR_SERVICES)
                 .command(Offence.Ask.class, (ask, call) -> open(court.services.claim(ask, call), call));
-        service.governedBy(rules.authority(), CourtStatus.NOT_THE_AUTHORITY).action(DecideCase.class, this::decide);
+        Ledger.administeredBy(service, rules.authority(), CourtStatus.NOT_THE_AUTHORITY)
+                .action(DecideCase.class, this::decide);
         service.action(OfferSplit.class, this::offerSplit);
         service.action(AcceptSplit.class, this::acceptSplit);
         service.action(Concede.class, this::concede);

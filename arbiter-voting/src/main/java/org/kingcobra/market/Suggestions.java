@@ -9,6 +9,7 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.Ledger;
 import org.kingcobra.market.MarketCommands.DecideSuggestion;
 import org.kingcobra.market.MarketCommands.ListSuggestions;
 import org.kingcobra.market.MarketCommands.MakeSuggestion;
@@ -37,7 +38,8 @@ final class Suggestions {
                 (ended, call) -> MarketEvents.removed(Removal.Kind.SUGGESTION, ended.key(), ended.owner(), call));
         decided = service.map("suggestions-decided", Long.class, Suggestion.class);
         service.command(MakeSuggestion.class, this::make);
-        service.governedBy(authority, MarketStatus.NOT_THE_AUTHORITY).action(DecideSuggestion.class, this::decide);
+        Ledger.administeredBy(service, authority, MarketStatus.NOT_THE_AUTHORITY)
+                .action(DecideSuggestion.class, this::decide);
         service.query(ListSuggestions.class, this::list);
     }
 

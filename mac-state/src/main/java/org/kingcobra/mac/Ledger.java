@@ -5,6 +5,7 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -72,5 +73,21 @@ public final class Ledger {
                             ? LedgerReason.PAYEE_NOT_LISTED.with(payee.toHex())
                             : LedgerReason.PAYEE_IS_A_LATER_KEY.with(client.toHex()));
         }
+    }
+
+    /**
+     * Restricts commands as the ledger restricts minting, for a service whose configuration names one key or the group's authority.
+     *
+     * @param service the definition to restrict
+     * @param administrator a key, which needs no approvals while it {@linkplain Invocation#hasRoleOf has its role}, or
+     *     {@link ClientId#AUTHORITY} for {@link Definition#governed}
+     * @param refusal the reason with which other clients are refused if the administrator is a key
+     * @return a view on which to declare the commands
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public static Definition administeredBy(Definition service, ClientId administrator, Enum<?> refusal) {
+        return administrator.equals(ClientId.AUTHORITY)
+                ? service.governed()
+                : service.guardedBy(call -> call.require(call.hasRoleOf(administrator), refusal));
     }
 }

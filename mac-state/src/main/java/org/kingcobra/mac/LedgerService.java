@@ -94,7 +94,7 @@ public final class LedgerService implements StakeRegistry {
     private void definePayments(Definition service) {
         PaymentCommands payments = new PaymentCommands(service, coins, hops, configuration.mint());
         Minting minting = new Minting(coins, configuration);
-        Definition ofMint = service.governedBy(configuration.mint(), LedgerStatus.NOT_THE_MINT);
+        Definition ofMint = Ledger.administeredBy(service, configuration.mint(), LedgerStatus.NOT_THE_MINT);
         ofMint.command(Mint.class, minting::mint);
         ofMint.command(
                 MintAmount.class, (mint, call) -> minting.mint(new Mint(mint.amount(), 1, mint.receiver()), call));

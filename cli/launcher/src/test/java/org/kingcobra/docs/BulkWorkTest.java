@@ -60,7 +60,8 @@ class BulkWorkTest {
             ServiceMap<Long, Long> balances = service.map("balances", Long.class, Long.class);
             service.query(Balance.class, balance -> balances.getOrDefault(balance.number(), -1L));
 
-            Definition restricted = service.governedBy(operator, Refusal.NOT_THE_OPERATOR);
+            Definition restricted =
+                    service.guardedBy(call -> call.require(call.client().equals(operator), Refusal.NOT_THE_OPERATOR));
             defineImport(service, restricted, balances);
             defineDeletion(restricted, balances);
             new NightlyInterest(service, restricted, balances);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -14,6 +15,7 @@ import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
+import org.kingcobra.mac.exchange.ExchangeRequests.OrdersOf;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.Validity;
@@ -42,6 +44,31 @@ class RevokedTraderTest {
         delta.call(order(Side.BUY, 2, 2));
 
         assertEquals(6, group.service(LedgerService.class).balance(owner));
+    }
+
+    @Test
+    void freeingTheStorageOfAFormerPartyLeavesItsOrdersToExpire() {
+        ClientId owner = ServiceHarness.identity("acme").id();
+        ServiceHarness group = ServiceHarness.ofParties(
+                List.of("acme", "delta"),
+                1,
+                Ledger.mount(LedgerConfiguration.defaults(owner, 1_000)),
+                StockExchange.mount(owner));
+        group.advance(Duration.ofSeconds(1));
+        Client acme = group.client("acme");
+        Client delta = group.client("delta");
+        acme.call(new LedgerCommands.Mint(10, 1, delta.id()));
+        acme.call(new ListStock(new Stock("A", owner, 100, 1, 1)));
+        delta.call(order(Side.BUY, 2, 5));
+        GroupAuthority authority = new GroupAuthority(acme);
+        authority.expel("delta", OptionalInt.empty(), /* mayLowerF= */ false);
+
+        authority.freeStorage("delta", StockExchange.NAME, "book");
+        group.advance(Duration.ofSeconds(5));
+
+        assertEquals(1, acme.call(new OrdersOf("A", Side.BUY, 0)).size());
+        group.advance(Duration.ofDays(7));
+        assertEquals(0, group.service(LedgerService.class).supply().escrowed());
     }
 
     private static PlaceOrder order(Side side, long price, long quantity) {
