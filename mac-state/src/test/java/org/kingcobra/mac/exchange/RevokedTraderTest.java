@@ -1,12 +1,15 @@
 package org.kingcobra.mac.exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -50,8 +53,8 @@ class RevokedTraderTest {
     void freeingTheStorageOfAFormerPartyLeavesItsOrdersToExpire() {
         ClientId owner = ServiceHarness.identity("acme").id();
         ServiceHarness group = ServiceHarness.ofParties(
-                List.of("acme", "delta"),
-                1,
+                List.of("acme", "bank", "delta"),
+                2,
                 Ledger.mount(LedgerConfiguration.defaults(owner, 1_000)),
                 StockExchange.mount(owner));
         group.advance(Duration.ofSeconds(1));
@@ -60,15 +63,19 @@ class RevokedTraderTest {
         acme.call(new LedgerCommands.Mint(10, 1, delta.id()));
         acme.call(new ListStock(new Stock("A", owner, 100, 1, 1)));
         delta.call(order(Side.BUY, 2, 5));
-        GroupAuthority authority = new GroupAuthority(acme);
-        authority.expel("delta", OptionalInt.empty(), /* mayLowerF= */ false);
+        decide(group, authority -> authority.expel("delta", OptionalInt.empty(), /* mayLowerF= */ false));
 
-        authority.freeStorage("delta", StockExchange.NAME, "book");
+        decide(group, authority -> authority.freeStorage("delta", StockExchange.NAME, "book"));
         group.advance(Duration.ofSeconds(5));
 
         assertEquals(1, acme.call(new OrdersOf("A", Side.BUY, 0)).size());
         group.advance(Duration.ofDays(7));
         assertEquals(0, group.service(LedgerService.class).supply().escrowed());
+    }
+
+    private static void decide(ServiceHarness group, Consumer<GroupAuthority> change) {
+        assertThrows(MoreApprovalsNeededException.class, () -> change.accept(new GroupAuthority(group.client("acme"))));
+        change.accept(new GroupAuthority(group.client("bank")));
     }
 
     private static PlaceOrder order(Side side, long price, long quantity) {
