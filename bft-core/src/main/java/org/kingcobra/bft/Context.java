@@ -14,7 +14,6 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.schema.RecordCodec;
 
 /** The operations that a service may use while it executes a command, beside changing its own state. */
 public interface Context {
@@ -25,17 +24,13 @@ public interface Context {
     <S> S service(Class<S> type);
 
     /** As {@link #service}, for a service that the group may lack. */
-    default <S> Optional<S> findService(Class<S> type) {
-        return Optional.empty();
-    }
+    <S> Optional<S> findService(Class<S> type);
 
     /**
      * A client's stake, in the unit of the first {@code StakeRegistry} below the caller; 0 if there is none. Keys cost
      * nothing, so scarce capacity goes to the clients with the highest stake.
      */
-    default long stake(ClientId client) {
-        return 0;
-    }
+    long stake(ClientId client);
 
     /**
      * Executes a payload as a command of the same client, in the service with this tag, which is mounted below the caller.
@@ -50,138 +45,102 @@ public interface Context {
     }
 
     /** As {@link #forward(int, ByteString)}. If the command is governed by several keys, the request id names its proposal. */
-    default Reply forward(int service, ByteString payload, String requestId) {
-        return Reply.refused(CoreStatus.UNKNOWN_SERVICE);
-    }
+    Reply forward(int service, ByteString payload, String requestId);
 
     /** Whether a typed service that has taken part in this command has declared that this refusal only means "not yet". */
-    default boolean isTemporary(Reply refusal) {
-        return false;
-    }
+    boolean isTemporary(Reply refusal);
 
     /**
      * A service that numbers things must continue above this number. It is 0 until the group is recovered. Then it lies above
      * all numbers that the lost batches may have given out. {@code Invocation.nextId} obeys it.
      */
-    default long idFloor() {
-        return 0;
-    }
+    long idFloor();
 
     /**
      * Executes a {@link NamedRequest} that the service makes itself, so it is the {@link #caller} there. If the reply is not
      * effective, or the service throws, its changes and events are undone. Listeners hear them when the command ends.
      */
-    default Reply call(ByteString request) {
-        return forward(NamedRequest.TAG, request);
-    }
+    Reply call(ByteString request);
 
     /**
      * The active version of the typed service that handles requests of this name, in which {@link #call} encodes them.
      */
-    default int versionFor(String requestName) {
-        return RecordCodec.NEWEST;
-    }
+    int versionFor(String requestName);
 
     /** The tag of the service that made the current request by {@link #call}. Empty if a client made it. */
-    default OptionalInt caller() {
-        return OptionalInt.empty();
-    }
+    OptionalInt caller();
 
     /** The name of the {@link #caller}. */
-    default Optional<String> callerName() {
-        return Optional.empty();
-    }
+    Optional<String> callerName();
 
     /** The party that holds a key, or has permitted it. It is empty for any other key, and in a group of one owner. */
-    default Optional<String> partyOf(ClientId key) {
-        return Optional.empty();
-    }
+    Optional<String> partyOf(ClientId key);
 
     /** The id of each party as a client, by the party's name. It is empty in a group of one owner. */
     default SortedMap<String, ClientId> parties() {
         return configurations()
-                .flatMap(chain -> chain.newest().authority())
+                .newest()
+                .authority()
                 .map(all -> ImmutableSortedMap.copyOfSorted(Maps.transformValues(all.keysByParty(), this::clientOf)))
                 .orElse(ImmutableSortedMap.of());
     }
 
     /** The id of the client whose current or former key this is. */
-    default ClientId clientOf(ClientId key) {
-        return key;
-    }
+    ClientId clientOf(ClientId key);
 
     /** The key that signs for a client now. */
-    default ClientId keyOf(ClientId client) {
-        return client;
-    }
+    ClientId keyOf(ClientId client);
 
     /** Whether this is the id of a client, as far as the group can know. */
-    default boolean isKnown(ClientId client) {
-        return true;
-    }
+    boolean isKnown(ClientId client);
 
     /** See {@link Requester#mayView}. */
-    default boolean mayView(ClientId reader, ClientId client) {
-        return Requester.of(reader, partyOf(reader)).mayView(client);
-    }
+    boolean mayView(ClientId reader, ClientId client);
 
     /** Whether a client has lost its permit, or its party has left. */
-    default boolean isRevoked(ClientId key) {
-        return false;
-    }
+    boolean isRevoked(ClientId key);
 
     /** Whether the group admits a key as a client, and has not suspended its party. */
-    default boolean isServed(ClientId key) {
-        return true;
-    }
+    boolean isServed(ClientId key);
 
     /** See {@link Requester#hasRoleOf}. */
-    default ClientId roleHolder(ClientId key) {
-        return key;
-    }
+    ClientId roleHolder(ClientId key);
 
     /** The tags of the group's active services. */
-    default List<Integer> serviceTags() {
-        return List.of();
-    }
+    List<Integer> serviceTags();
 
     /** The party of a client. That stays so after a revocation, and after the party has left. */
-    default Optional<String> ownerOf(ClientId key) {
-        return Optional.empty();
-    }
+    Optional<String> ownerOf(ClientId key);
 
     /**
      * Opens a {@link Proposal} of the client to run a {@link NamedRequest} as {@link ClientId#AUTHORITY}.
      *
      * @return the request's reply if this key's approval suffices, {@link CoreStatus#APPROVAL_RECORDED}, or a refusal
      */
-    default Reply propose(ByteString request) {
-        return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
-    }
+    Reply propose(ByteString request);
 
     /** Whether the approval of this client alone passes a proposal. */
     default boolean governsAlone(ClientId client) {
         return configurations()
-                .flatMap(chain -> chain.newest().authority())
+                .newest()
+                .authority()
                 .filter(authority -> authority.isMetBy(List.of(keyOf(client))))
                 .isPresent();
     }
 
-    /** The group's id. It throws where the service runs without a group. */
+    /** The group's id. */
     default Digest groupId() {
-        return configurations().orElseThrow().groupId();
+        return configurations().groupId();
     }
 
-    /** The group's configurations, as far as they are ordered. Empty where the service runs without a group. */
-    default Optional<ConfigurationChain> configurations() {
-        return Optional.empty();
-    }
+    /** The group's configurations, as far as they are ordered. */
+    ConfigurationChain configurations();
 
     /** Passes an event to the listeners of all typed services, before the command ends. */
-    default void broadcast(Object event) {}
+    void broadcast(Object event);
 
     /** As {@link #broadcast}, but only to the listeners of the service with this name. */
-    default void deliver(String service, Object event) {}
+    void deliver(String service, Object event);
 
     /**
      * For {@link Service#onTime}: runs one atomic step, with the work that one client may ask of a batch. An exception,
@@ -191,9 +150,7 @@ public interface Context {
      * @param type names the step in the metrics, so it must come from a small, fixed set
      * @param description names the step in the log
      */
-    default Reply attempt(Ordered cause, String type, Supplier<String> description, Function<Context, Reply> step) {
-        return step.apply(this);
-    }
+    Reply attempt(Ordered cause, String type, Supplier<String> description, Function<Context, Reply> step);
 
     /**
      * Pushes to the subscribers of a topic once the command has taken effect.
@@ -203,9 +160,7 @@ public interface Context {
     void publish(String topic, ByteString payload);
 
     /** Logs a bug of the service without changing the command's result. A test fails for it, as for a thrown exception. */
-    default void reportBug(RuntimeException bug) {
-        throw bug;
-    }
+    void reportBug(RuntimeException bug);
 
     /**
      * Logs a warning about a refusal of {@link #attempt}, which no client hears of.
@@ -213,32 +168,26 @@ public interface Context {
      * @param during names the step
      * @param consequence says whether the step is repeated
      */
-    default void reportRefusal(String during, Reply refusal, String consequence) {}
+    void reportRefusal(String during, Reply refusal, String consequence);
 
     /**
      * For {@link Service#onClockReading}: what the clock showed whose reading has advanced agreed time, in microseconds since the epoch. One
      * replica has signed it, so it may be false. It is empty for a manual clock.
      */
     @API(status = API.Status.INTERNAL)
-    default OptionalLong runningClockMicros() {
-        return OptionalLong.empty();
-    }
+    OptionalLong runningClockMicros();
 
     /** By how many microseconds agreed time is ahead of the time that due work sees. It is 0 in a client's command. */
-    default long latenessMicros() {
-        return 0;
-    }
+    long latenessMicros();
 
     /**
      * How many timer runs in a row have led to this work, each of them overdue when it was set. A chain can pass through several
      * services, so the context carries its length. It is empty in a client's command.
      */
     @API(status = API.Status.INTERNAL)
-    default OptionalInt overdueRuns() {
-        return OptionalInt.empty();
-    }
+    OptionalInt overdueRuns();
 
     /** For the timer that is about to fire: sets {@link #overdueRuns}. */
     @API(status = API.Status.INTERNAL)
-    default void setOverdueRuns(int runs) {}
+    void setOverdueRuns(int runs);
 }

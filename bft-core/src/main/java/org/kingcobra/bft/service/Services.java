@@ -226,42 +226,6 @@ public final class Services {
     }
 
     /**
-     * Lists the entire state of a typed service. Call it between commands, and consume the stream before the next
-     * command, because the stream reads the state lazily.
-     *
-     * @param service a running instance, for example from {@link #define}
-     * @return the contents of the maps and cells, followed by the timers; empty if the service is not typed
-     */
-    @API(status = API.Status.INTERNAL)
-    public static Stream<StateEntry> entries(Service service) {
-        return service instanceof TypedService typed
-                ? Stream.concat(typed.state().entries(), typed.timers().entries())
-                : Stream.empty();
-    }
-
-    /**
-     * Lists the pending timers of a typed service. Call it between commands.
-     *
-     * @param service a running instance, for example from {@link #define}
-     * @return the timers in the order of their due times; empty if the service is not typed
-     */
-    @API(status = API.Status.INTERNAL)
-    public static List<StateEntry> timers(Service service) {
-        return service instanceof TypedService typed ? typed.timers().entries().toList() : List.of();
-    }
-
-    /**
-     * Lists the listeners and timers of a typed service that have never run to their end in this instance.
-     *
-     * @param service a running instance, for example from {@link #define}
-     * @return descriptions such as {@code the timer Expiry}; empty if the service is not typed
-     */
-    @API(status = API.Status.INTERNAL)
-    public static List<String> idleHandlers(Service service) {
-        return service instanceof TypedService typed ? typed.idleHandlers() : List.of();
-    }
-
-    /**
      * For the service of request ids, the simulator and tests: returns the internal storage of a service.
      *
      * @param <T> an internal type
