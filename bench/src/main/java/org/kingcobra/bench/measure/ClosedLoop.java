@@ -2,7 +2,7 @@ package org.kingcobra.bench.measure;
 
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.AtomicHistogram;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** A load of clients that each wait for an answer before they send the next request. */
@@ -29,7 +29,7 @@ public final class ClosedLoop implements Load {
 
     /** Each client checks the condition after each answer, and stops when it holds. */
     public Window runUntil(BooleanSupplier isOver) {
-        ConcurrentHistogram latencies = new ConcurrentHistogram(Window.LATENCY_DIGITS);
+        AtomicHistogram latencies = Window.sharedLatencies();
         LongAdder operations = new LongAdder();
         long start = System.nanoTime();
         LoadThreads.run(clients, client -> {

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.AtomicHistogram;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** A load of clients that each keep a fixed number of requests in flight. */
@@ -60,7 +60,7 @@ public final class Pipeline implements Load {
     private final class Run {
         private final long startNanos;
         private final long nanos;
-        private final ConcurrentHistogram latencies = new ConcurrentHistogram(Window.LATENCY_DIGITS);
+        private final AtomicHistogram latencies = Window.sharedLatencies();
         private final LongAdder answers = new LongAdder();
         private volatile String failure = "";
 

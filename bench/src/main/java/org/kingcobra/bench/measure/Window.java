@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.AbstractHistogram;
+import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -31,6 +32,14 @@ public record Window(long operations, long nanos, AbstractHistogram latencyNanos
 
     public Window(long operations, long nanos, AbstractHistogram latencyNanos, long allocatedBytes) {
         this(operations, nanos, latencyNanos, allocatedBytes, CpuTime.NONE);
+    }
+
+    /**
+     * A histogram in which many threads may record. Its range is fixed, and holds every latency. A histogram that resizes
+     * itself updates its range without a lock, so it can end with a range below its largest value, and then does not decode.
+     */
+    static AtomicHistogram sharedLatencies() {
+        return new AtomicHistogram(Long.MAX_VALUE, LATENCY_DIGITS);
     }
 
     /** One line of text, for another process. */

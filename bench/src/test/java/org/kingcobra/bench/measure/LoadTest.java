@@ -1,11 +1,13 @@
 package org.kingcobra.bench.measure;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,6 +23,20 @@ class LoadTest {
         Window window = new ClosedLoop(3, client -> asked.incrementAndGet()).run(NANOS);
         assertEquals(asked.get(), window.operations());
         assertEquals(asked.get(), window.latencyNanos().getTotalCount());
+    }
+
+    /** Two threads that resize a histogram at once can leave it with a range that does not decode. */
+    @Test
+    void theHistogramOfALoadHoldsAnyLatencyWithoutResizing() {
+        for (Load load : List.of(
+                new ClosedLoop(2, client -> {}),
+                new Pipeline(new Pipeline.Shape(2, 1), (client, receipt) -> receipt.answered()))) {
+            Window window = load.run(0);
+            assertFalse(window.latencyNanos().isAutoResize());
+
+            window.latencyNanos().recordValue(TimeUnit.DAYS.toNanos(365));
+            assertEquals(window.latencyNanos(), Window.decode(window.encode()).latencyNanos());
+        }
     }
 
     @Test
