@@ -3,6 +3,7 @@ package org.kingcobra.bench.compare;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ public final class BenchJvm implements AutoCloseable {
     private final Path log = folder.path().resolve("output.log");
     private final Process process;
     private final Thread onInterrupt = new Thread(this::end, "bench-cleanup");
+    private boolean hasFailed;
 
     /**
      * Starts the JVM. It runs the harness of this build.
@@ -66,7 +68,27 @@ public final class BenchJvm implements AutoCloseable {
 
     /** Each window sends this request, followed by its length in nanoseconds. */
     public Load load(String request) {
-        return nanos -> Window.decode(ask(request + " " + nanos, nanos));
+        return nanos -> measure(request, nanos);
+    }
+
+    /** Whether a window has failed. The JVM has then ended, so that its threads slow no other system. */
+    public boolean hasFailed() {
+        return hasFailed;
+    }
+
+    private Window measure(String request, long nanos) {
+        hasFailed = true; // until the answer is decoded
+        try {
+            Window window = Window.decode(ask(request + " " + nanos, nanos));
+            hasFailed = false;
+            return window;
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
+            throw new LoadFailedException("its JVM sent a malformed result: " + e, e);
+        } finally {
+            if (hasFailed) {
+                process.destroyForcibly();
+            }
+        }
     }
 
     /** An idle group uses the processor too. */

@@ -17,7 +17,7 @@ public final class InterleavedRuns {
     /** One measured system with its load. */
     public record MeasuredSystem(String name, String title, String unit, Load load) {
         /** Runs one window. A failure names the system. */
-        Window measure(long nanos) {
+        public Window measure(long nanos) {
             try {
                 return load.measure(nanos);
             } catch (LoadFailedException e) {
@@ -30,36 +30,62 @@ public final class InterleavedRuns {
         this.systems = List.copyOf(systems);
     }
 
+    /** Returns a row for each system, in their order. The first failure ends the run. */
     public List<BenchRow> run(WindowPlan pace, Consumer<String> progress) {
-        List<List<Window>> windows = new ArrayList<>();
-        for (MeasuredSystem system : systems) {
-            progress.accept("warming up " + system.name());
-            windows.add(new ArrayList<>());
+        return run(pace, progress, failure -> {
+            throw failure;
+        });
+    }
+
+    /** Returns a row for each system that has not failed. A system takes no turn after its failure. */
+    public List<BenchRow> run(WindowPlan pace, Consumer<String> progress, Consumer<LoadFailedException> onFailure) {
+        List<Turns> all = systems.stream().map(Turns::new).toList();
+        for (Turns turns : all) {
+            progress.accept("warming up " + turns.system.name());
             if (pace.warmupMillis() > 0) {
-                var unused = system.measure(pace.warmupNanos());
+                turns.take(pace.warmupNanos(), onFailure);
+                turns.windows.clear();
             }
         }
         for (int round = 0; round < pace.windows(); round++) {
-            for (int turn = 0; turn < systems.size(); turn++) {
-                int who = (round + turn) % systems.size();
-                progress.accept("measuring " + systems.get(who).name());
-                windows.get(who).add(systems.get(who).measure(pace.windowNanos()));
+            for (int turn = 0; turn < all.size(); turn++) {
+                Turns next = all.get((round + turn) % all.size());
+                if (!next.hasFailed) {
+                    progress.accept("measuring " + next.system.name());
+                    next.take(pace.windowNanos(), onFailure);
+                }
             }
         }
-        return IntStream.range(0, systems.size())
-                .mapToObj(who -> row(who, windows))
+        List<Turns> complete = all.stream().filter(turns -> !turns.hasFailed).toList();
+        return IntStream.range(0, complete.size())
+                .mapToObj(who -> complete.get(who).row(complete.subList(0, who == complete.size() - 1 ? who : 0)))
                 .toList();
     }
 
-    private BenchRow row(int who, List<List<Window>> windows) {
-        MeasuredSystem system = systems.get(who);
-        int last = systems.size() - 1;
-        List<PeerRatio> ratios = who < last
-                ? List.of()
-                : IntStream.range(0, last)
-                        .mapToObj(peer -> new PeerRatio(
-                                systems.get(peer).name(), Spread.ofRatios(windows.get(last), windows.get(peer))))
-                        .toList();
-        return new BenchRow(system.name(), system.title(), system.unit(), windows.get(who), ratios);
+    /** The windows of one system. */
+    private static final class Turns {
+        private final MeasuredSystem system;
+        private final List<Window> windows = new ArrayList<>();
+        private boolean hasFailed;
+
+        Turns(MeasuredSystem system) {
+            this.system = system;
+        }
+
+        void take(long nanos, Consumer<LoadFailedException> onFailure) {
+            try {
+                windows.add(system.measure(nanos));
+            } catch (LoadFailedException e) {
+                hasFailed = true;
+                onFailure.accept(e);
+            }
+        }
+
+        BenchRow row(List<Turns> peers) {
+            List<PeerRatio> ratios = peers.stream()
+                    .map(peer -> new PeerRatio(peer.system.name(), Spread.ofRatios(windows, peer.windows)))
+                    .toList();
+            return new BenchRow(system.name(), system.title(), system.unit(), windows, ratios);
+        }
     }
 }

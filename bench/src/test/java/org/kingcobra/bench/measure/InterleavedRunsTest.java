@@ -47,6 +47,25 @@ class InterleavedRunsTest {
     }
 
     @Test
+    void aSystemThatFailsLosesItsRowAndTheOthersKeepTheirs() {
+        MeasuredSystem failing = new MeasuredSystem("b", "title", "operations", nanos -> {
+            if (turns.contains("c")) {
+                throw new LoadFailedException("no answer");
+            }
+            return Windows.of(1, 1);
+        });
+        List<String> failures = new ArrayList<>();
+
+        List<BenchRow> rows = new InterleavedRuns(List.of(system("a", 2), failing, system("c", 8)))
+                .run(new WindowPlan(3, 1, 0), text -> {}, failure -> failures.add(failure.getMessage()));
+
+        assertEquals(List.of("b: no answer"), failures);
+        assertEquals(List.of("a", "c"), rows.stream().map(BenchRow::name).toList());
+        assertEquals(3, rows.get(1).windows().size());
+        assertEquals(List.of(new PeerRatio("a", new Spread(4, 4, 4))), rows.get(1).ratios());
+    }
+
+    @Test
     void aSystemThatDoesNotAnswerIsNamed() {
         MeasuredSystem silent = new MeasuredSystem("mute", "title", "operations", nanos -> {
             throw new LoadFailedException("no answer");

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -135,17 +136,34 @@ final class YcsbCommand extends Subcommand {
             for (YcsbWorkload workload : selection()) {
                 List<MeasuredSystem> systems = new ArrayList<>();
                 if (peer != null && isCompared(workload)) {
-                    systems.add(prepare(JRAFT, peer, workload, progress));
+                    tryPrepare(JRAFT, peer, workload, progress).ifPresent(systems::add);
                 }
-                systems.add(prepare(KINGCOBRA, ours, workload, progress));
-                rows.addAll(new InterleavedRuns(systems).run(plan, progress::at));
+                tryPrepare(KINGCOBRA, ours, workload, progress).ifPresent(systems::add);
+                rows.addAll(new InterleavedRuns(systems).run(plan, progress::at, this::printFailure));
             }
-            out().append(render(new Report(machine, "smart", plan, rows, List.of(), List.of())))
-                    .flush();
-            return ExitCode.OK;
+            if (!rows.isEmpty()) {
+                out().append(render(new Report(machine, "smart", plan, rows, List.of(), List.of())))
+                        .flush();
+            }
+            return ours.hasFailed() || (peer != null && peer.hasFailed()) ? ExitCode.GROUP_FAILED : ExitCode.OK;
         } catch (LoadFailedException e) {
-            err().println("kingcobra: " + e.getMessage());
+            printFailure(e);
             return ExitCode.GROUP_FAILED;
+        }
+    }
+
+    private void printFailure(LoadFailedException failure) {
+        err().println("kingcobra: " + failure.getMessage());
+    }
+
+    /** Empty if the system fails now, or has failed in an earlier workload. */
+    private Optional<MeasuredSystem> tryPrepare(
+            String system, BenchJvm jvm, YcsbWorkload workload, ProgressPrinter progress) {
+        try {
+            return jvm.hasFailed() ? Optional.empty() : Optional.of(prepare(system, jvm, workload, progress));
+        } catch (LoadFailedException e) {
+            printFailure(e);
+            return Optional.empty();
         }
     }
 
@@ -200,12 +218,12 @@ final class YcsbCommand extends Subcommand {
     /** Loads the workload's table if necessary, and warms up. */
     private MeasuredSystem prepare(String system, BenchJvm jvm, YcsbWorkload workload, ProgressPrinter progress) {
         String name = system + "-ycsb-" + Ascii.toLowerCase(workload.name());
+        MeasuredSystem loading =
+                new MeasuredSystem(name, "load phase", "inserts", jvm.load(YcsbJvmMain.INSERT + " " + workload));
         long loaded = 0;
         long inserted;
         do {
-            inserted = jvm.load(YcsbJvmMain.INSERT + " " + workload)
-                    .run(PROGRESS_NANOS)
-                    .operations();
+            inserted = loading.measure(PROGRESS_NANOS).operations();
             loaded += inserted;
             progress.at(
                     inserted == 0 || loaded == records
