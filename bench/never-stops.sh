@@ -2,7 +2,7 @@
 # Changes everything about a group of real processes while a client mints coins (docs/how-to/reconfigure.md).
 # Fails if one operation fails, or if the final balance differs from the acknowledged operations.
 #
-# usage: bench/never-stops.sh [upgrade] [keys] [host] [grow]    (default: all four)
+# usage: bench/never-stops.sh [restart] [keys] [host] [grow]    (default: all four)
 #   PORT       the first of 20 free ports on loopback (default: 7500)
 #   SENDERS    connections to the gateway, with one operation in flight each (default: 4)
 #   PAUSE      seconds between two operations of a sender (default: 0)
@@ -12,16 +12,15 @@ set -euo pipefail
 kingcobra=${KINGCOBRA:-$(cd "$(dirname "$0")/.." && pwd)/kingcobra}
 port=${PORT:-7500}
 export KINGCOBRA_JAVA_OPTIONS=${KINGCOBRA_JAVA_OPTIONS:--Xmx512m}
-[ $# -gt 0 ] || set -- upgrade keys host grow
+[ $# -gt 0 ] || set -- restart keys host grow
 for step; do
-    [[ $step =~ ^(upgrade|keys|host|grow)$ ]] || { echo "never-stops: unknown step '$step'" >&2 && exit 2; }
+    [[ $step =~ ^(restart|keys|host|grow)$ ]] || { echo "never-stops: unknown step '$step'" >&2 && exit 2; }
 done
 work=$(mktemp -d)
 cd "$work"
 declare -a pids keys senders
 voters=(0 1 2 3)
 free=4
-format=1
 
 finish() {
     local status=$?
@@ -54,8 +53,7 @@ govern() { "$kingcobra" govern "$@" >>govern.out; }
 
 start() {
     rm -f "replica-$1.out"
-    "$kingcobra" replica --id "$1" --key "${keys[$1]:-replica-$1}" --data "data-$1" \
-        --format-version $format >"replica-$1.out" 2>>"replica-$1.log" &
+    "$kingcobra" replica --id "$1" --key "${keys[$1]:-replica-$1}" --data "data-$1" >"replica-$1.out" 2>>"replica-$1.log" &
     pids[$1]=$!
 }
 
@@ -82,14 +80,12 @@ send() {
     done
 }
 
-step_upgrade() {
-    format=2
+step_restart() {
     for id in "${voters[@]}"; do
         stop "$id"
         start "$id"
         ready "$id"
     done
-    await grep -q "in format 2" "replica-${voters[0]}.log"
 }
 
 # rotate INDEX: a voter hands over to a successor, which gets the one free id below 5.

@@ -34,7 +34,7 @@ replica:
   resources:
     requests: {cpu: "2", memory: 4Gi}
     limits: {memory: 4Gi}
-  # Further options of "kingcobra replica", such as --format-version=1.
+  # Further options of "kingcobra replica", such as --leader-timeout-ms=2000.
   extraArgs: []
   # Five times the stored bytes, which may reach ten times the group's heap, and room for the log.
   # All claims survive an uninstall. An empty storageClass means the cluster's default.

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.util.CopyOnWrite;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 
 /**
@@ -406,16 +405,6 @@ public final class GroupOptions {
         }
 
         /**
-         * Returns the newest message and log format that a replica of the default engine writes and reads.
-         *
-         * @return the value set by {@link #withFormatVersion}, or its default
-         */
-        @API(status = API.Status.EXPERIMENTAL)
-        public FormatVersion formatVersion() {
-            return values.formatVersion;
-        }
-
-        /**
          * Returns a point in time that an operator has confirmed to be in the past.
          *
          * @return the value set by {@link #withConfirmedTime}, or its default
@@ -486,19 +475,6 @@ public final class GroupOptions {
         }
 
         /**
-         * Sets the newest message and log format that a replica of the default engine writes and reads. The default is
-         * the newest format of this release. Replicas of one group may use different values. A replica refuses to start
-         * if its log has a newer format (see docs/reference/formats.md).
-         *
-         * @param version the newest format to use
-         * @return a copy with the new value
-         */
-        @API(status = API.Status.EXPERIMENTAL)
-        public EngineSettings withFormatVersion(FormatVersion version) {
-            return changed(draft -> draft.formatVersion = version);
-        }
-
-        /**
          * Sets a point in time that an operator has confirmed to be in the past. Use it to resume a group after a long
          * outage. The default is {@link Instant#EPOCH}, which confirms nothing.
          *
@@ -537,7 +513,6 @@ public final class GroupOptions {
                     "leaderTerm", values.leaderTerm,
                     "batchEnvelopesMax", values.batchEnvelopesMax,
                     "envelopeBytesMax", values.envelopeBytesMax,
-                    "formatVersion", values.formatVersion,
                     "confirmedTime", values.confirmedTime);
         }
 
@@ -551,7 +526,6 @@ public final class GroupOptions {
             private Duration leaderTerm = Duration.ofSeconds(5);
             private int batchEnvelopesMax = 400;
             private int envelopeBytesMax = 4 << 20;
-            private FormatVersion formatVersion = FormatVersion.NEWEST;
             private Instant confirmedTime = Instant.EPOCH;
         }
     }

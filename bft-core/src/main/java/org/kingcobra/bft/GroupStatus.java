@@ -58,7 +58,6 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param chainHead the digest over all executed batches. Correct replicas with equal sequences have equal ones
      * @param leader the id of the leader that it follows, or -1
      * @param linkedPeers how many other replicas it has a link to
-     * @param formatVersion the newest format that it speaks
      * @param certificateExpiry when its TLS certificate expires
      * @param historyId the id of its history; empty while it waits with an empty folder
      * @param foreignPeers the replicas that last announced another history to it
@@ -78,7 +77,6 @@ public record GroupStatus(List<MemberStatus> replicas) {
             Digest chainHead,
             int leader,
             int linkedPeers,
-            int formatVersion,
             Instant certificateExpiry,
             Optional<Digest> historyId,
             List<Integer> foreignPeers,

@@ -113,7 +113,7 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Returns the replica's consensus timeouts and format version.
+     * Returns the replica's consensus timeouts.
      *
      * @return the engine settings
      */
@@ -233,9 +233,8 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Sets the consensus timeouts and the version of the message and log format. The replica ignores the batch and
-     * client message (envelope) sizes in these settings, and uses those of {@link GroupConfig#rules}, which all
-     * replicas share.
+     * Sets the consensus timeouts. The replica ignores the batch and client message (envelope) sizes in these settings,
+     * and uses those of {@link GroupConfig#rules}, which all replicas share.
      *
      * @param newSettings the settings; the default is {@link EngineSettings#DEFAULT}
      * @return a copy with the new value

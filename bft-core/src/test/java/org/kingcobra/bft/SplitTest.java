@@ -28,7 +28,6 @@ class SplitTest {
                             Digest.ZERO,
                             0,
                             3,
-                            1,
                             Instant.EPOCH,
                             Optional.empty(),
                             List.of(),

@@ -143,11 +143,6 @@ public final class Simulation {
                 durability,
                 periodMicros == 0 ? 0 : Math.max(periodMicros, leastMicros),
                 random.below(ONE_IN_SIGNS_FOR_REAL) == 0,
-                random.pick(List.of(
-                        Scenario.Formats.FORMAT1,
-                        Scenario.Formats.FORMAT2,
-                        Scenario.Formats.FORMAT2,
-                        Scenario.Formats.UPGRADE)),
                 0,
                 0,
                 random.below(ONE_IN_HAS_EMPTY_FOLDERS) == 0 && !workload.isUpgraded(),

@@ -98,14 +98,12 @@ public record KingCobraProperties(
      * @param durability Whether a vote waits for the disk (durable) or not (async).
      * @param leaderTimeout How long a request may be pending before the leader is suspected.
      * @param leaderTerm How long each leader serves. Give all replicas the same value.
-     * @param formatVersion The newest wire and log format to use. The default is the newest one of this release.
      * @param confirmDate Today's date as YYYY-MM-DD. It is needed after the group was stopped for more than 21 days.
      */
     public record EngineProperties(
             @DefaultValue("durable") Durability durability,
             @DefaultValue("1s") Duration leaderTimeout,
             @DefaultValue("5s") Duration leaderTerm,
-            @Nullable Integer formatVersion,
 
             @DateTimeFormat(iso = DateTimeFormat.ISO.DATE) @Nullable
             LocalDate confirmDate) {}

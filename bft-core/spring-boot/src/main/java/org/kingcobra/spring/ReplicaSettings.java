@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.service.Services;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.ClassUtils;
@@ -27,14 +26,12 @@ final class ReplicaSettings {
         int timeout = SetupException.millis(engine.leaderTimeout(), "kingcobra.engine.leader-timeout");
         int term = SetupException.millis(engine.leaderTerm(), "kingcobra.engine.leader-term");
         LocalDate date = Optional.ofNullable(engine.confirmDate()).orElse(LocalDate.EPOCH);
-        int format = Optional.ofNullable(engine.formatVersion()).orElse(FormatVersion.NEWEST.number());
         return SetupException.checked(
                 "the properties under kingcobra.engine",
                 () -> EngineSettings.DEFAULT
                         .withLeaderTimeout(Duration.ofMillis(timeout))
                         .withLeaderTerm(Duration.ofMillis(term))
-                        .withConfirmedTime(date.atStartOfDay(ZoneOffset.UTC).toInstant())
-                        .withFormatVersion(FormatVersion.of(format)));
+                        .withConfirmedTime(date.atStartOfDay(ZoneOffset.UTC).toInstant()));
     }
 
     /** The application's services in the order of their tags, with request ids unless it mounts those itself. */

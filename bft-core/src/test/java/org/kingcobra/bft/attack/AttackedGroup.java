@@ -19,7 +19,6 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
@@ -27,7 +26,6 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
@@ -96,13 +94,11 @@ final class AttackedGroup extends LoopbackGroup {
         return config.keyFolder().resolve("data-" + replicaId);
     }
 
-    /** Even replica ids run format 1 and odd ones format 2. */
     void start(int replicaId) {
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withData(data(replicaId))
                 .withIdentity(key(replicaId))
-                .withLimits(LIMITS)
-                .withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.of(1 + replicaId % 2)));
+                .withLimits(LIMITS);
         running.computeIfAbsent(
                 replicaId, down -> adopt(Replicas.join(views.get(replicaId), replicaId, options, Chronicle.MOUNT)));
     }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.NetworkThreads;
 import org.kingcobra.bft.internal.net.TlsContexts;
@@ -88,7 +89,7 @@ class ClientFloodTest implements TransportHandler {
 
     @Override
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
-        return LinkHello.newBuilder().setOldestFormat(1).setNewestFormat(1);
+        return LinkHello.newBuilder().setFormat(MessageCodec.FORMAT_VERSION);
     }
 
     @Override

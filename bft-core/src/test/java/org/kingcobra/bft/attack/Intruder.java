@@ -32,7 +32,6 @@ import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 
 /** A connection to one replica that follows no rule. It shares no code with the transport. */
@@ -94,8 +93,7 @@ final class Intruder implements Closeable {
         send(
                 FrameKind.HELLO,
                 LinkHello.newBuilder()
-                        .setOldestFormat(1)
-                        .setNewestFormat(1)
+                        .setFormat(MessageCodec.FORMAT_VERSION)
                         .setLane(lane)
                         .build()
                         .toByteString());
@@ -138,7 +136,7 @@ final class Intruder implements Closeable {
     }
 
     void send(Message message) {
-        send(FrameKind.ORDERING, MessageCodec.encode(message, FormatVersion.V1)); // The attacked group is mixed.
+        send(FrameKind.ORDERING, MessageCodec.encode(message));
     }
 
     /** Returns false if the connection has ended. */

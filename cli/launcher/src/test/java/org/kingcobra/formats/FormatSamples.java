@@ -38,7 +38,6 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Page;
@@ -167,9 +166,9 @@ final class FormatSamples {
     }
 
     /** A log with every kind of record, and a snapshot. */
-    static TestStorage folder(FormatVersion version) {
+    static TestStorage folder() {
         TestStorage storage = new TestStorage();
-        ReplicaLog log = ReplicaLog.open(storage, LOG.writing(version)).log();
+        ReplicaLog log = ReplicaLog.open(storage, LOG).log();
         log.beginIncarnation(Digest.of(TEXT).bytes(), Durability.DURABLE);
         records().forEach(log::append);
         log.append(new LogRecord.Decided(DECISION, Optional.empty()));

@@ -48,7 +48,6 @@ import org.kingcobra.bft.internal.session.ReadResults;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
@@ -111,7 +110,7 @@ public enum FuzzTarget {
 
     private static final SignatureCheck ANY_SIGNATURE = (key, digest, signature) -> true;
     private static final OfflineVerifier VERIFIER = new OfflineVerifier(FormatSamples.GENESIS, ANY_SIGNATURE);
-    private static final TestStorage FOLDER = FormatSamples.folder(FormatVersion.NEWEST);
+    private static final TestStorage FOLDER = FormatSamples.folder();
     private static final StateImage IMAGE = FormatSamples.state();
 
     /** Jazzer calls this first, so that the timeout of an input does not include the loading of classes. */
@@ -146,19 +145,10 @@ public enum FuzzTarget {
         return switch (this) {
             case MESSAGE ->
                 any(
-                        roundTrip(
-                                bytes,
-                                MessageCodec::decode,
-                                (Message message) -> MessageCodec.encode(message, FormatVersion.NEWEST)),
-                        roundTrip(
-                                bytes,
-                                old -> MessageCodec.decode(old, FormatVersion.V1),
-                                (Message message) -> MessageCodec.encode(message, FormatVersion.V1)),
+                        roundTrip(bytes, MessageCodec::decode, (Message message) -> MessageCodec.encode(message)),
                         MessageCodec.decodeStopData(bytes));
             case TRANSFER -> any(roundTrip(bytes, TransferCodec::decode, TransferCodec::encode));
-            case LOG_RECORD ->
-                any(roundTrip(
-                        bytes, LogRecordCodec::decode, entry -> LogRecordCodec.encode(entry, FormatVersion.NEWEST)));
+            case LOG_RECORD -> any(roundTrip(bytes, LogRecordCodec::decode, LogRecordCodec::encode));
             case LOG_FILES -> logFiles(bytes);
             case STATE -> state(selector(bytes), rest(bytes));
             case ENVELOPE ->

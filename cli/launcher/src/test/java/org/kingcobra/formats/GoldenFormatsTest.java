@@ -28,7 +28,6 @@ import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Page;
@@ -48,19 +47,9 @@ class GoldenFormatsTest {
     @Test
     void everyFormatHasItsRecordedHash() throws IOException {
         addSchemas();
-        for (FormatVersion version : FormatVersion.values()) {
-            addEachKind(
-                    version + " message",
-                    Message.class,
-                    FormatSamples.messages(),
-                    message -> MessageCodec.encode(message, version));
-            addEachKind(
-                    version + " record",
-                    LogRecord.class,
-                    FormatSamples.records(),
-                    entry -> LogRecordCodec.encode(entry, version));
-            FormatSamples.folder(version).files.forEach((file, bytes) -> add(version + " file " + file, bytes));
-        }
+        addEachKind("message", Message.class, FormatSamples.messages(), MessageCodec::encode);
+        addEachKind("record", LogRecord.class, FormatSamples.records(), LogRecordCodec::encode);
+        FormatSamples.folder().files.forEach((file, bytes) -> add("file " + file, bytes));
         addEachKind("transfer", TransferMessage.class, FormatSamples.transfers(), TransferCodec::encode);
         addEachKind("evidence", Evidence.class, FormatSamples.evidence(), MessageCodec::encode);
         add("envelope", FormatSamples.ENVELOPE);

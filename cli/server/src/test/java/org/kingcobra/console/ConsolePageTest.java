@@ -227,7 +227,6 @@ class ConsolePageTest {
                                 Digest.ZERO,
                                 id == 0 ? 0 : 2,
                                 3,
-                                1,
                                 NOW,
                                 Optional.empty(),
                                 List.of(),

@@ -38,7 +38,6 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -188,11 +187,6 @@ final class FaultyLinks implements AutoCloseable {
                     .removeIf(faulty ->
                             chain.newest().replicaIdOf(identities.get(faulty).id()) < 0);
             direct.configured(replicaId, chain, peers);
-        }
-
-        @Override
-        public FormatVersion format(int to) {
-            return direct.format(to);
         }
 
         @Override
@@ -367,9 +361,8 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void send(int to, Message message) {
-            Tapped through = links;
-            if (through != null) {
-                transmit(to, Links.Topic.ORDER, MessageCodec.encode(message, through.format(to)));
+            if (links != null) {
+                transmit(to, Links.Topic.ORDER, MessageCodec.encode(message));
             }
         }
 

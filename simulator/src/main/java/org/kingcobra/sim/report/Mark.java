@@ -70,8 +70,6 @@ public enum Mark {
     OUTDATED_FOLDER_QUARANTINED,
     /** A replica stopped because its data and that of its peers belonged to different histories of the group. */
     STOPPED_ON_HISTORY_MISMATCH,
-    /** A replica restarted with a newer format version. */
-    UPGRADED,
     /** A new version of a service became active, for example because all voting replicas had announced it. */
     VERSION_SWITCHED,
     /** The authority activated a new service version while a correct voting replica still ran the old release. */

@@ -55,7 +55,7 @@ class ScenarioTest {
         "4.8.16,9.8.16,expected a checkpoint interval of at least the window",
         ":4.25.5,:4.25.0,expected 1 to 1000 operations per envelope",
         "within,without,expected 'within' or 'beyond'",
-        "within,within.SOMETIMES,'expected DURABLE, ASYNC, MEMORY, ED25519, EMPTY, FORMAT1, UPGRADE or clock and a number'",
+        "within,within.SOMETIMES,'expected DURABLE, ASYNC, MEMORY, ED25519, EMPTY or clock and a number'",
         "within,within.clock5,expected no clock readings",
         "within,within.clockx,expected a period of clock readings",
         "crash,crush,expected one of crash",

@@ -98,7 +98,7 @@ class JointTradeSimulationTest {
      */
     @SimTest(
             replay = "v2:4:1981040396424647131:trading:1.2.1.400.16.250000.125000.1250000+5000.400.0"
-                    + "+ping5208+term250000:3.8.8.65217:1500000:within.ASYNC.EMPTY.FORMAT1:"
+                    + "+ping5208+term250000:3.8.8.65217:1500000:within.ASYNC.EMPTY:"
                     + "byz,2,0-ever,MUTATOR+pause,1,390418-1057952")
     @Tag("full")
     void aPauseMayMakeALeaderSeemFar(Sim sim) {

@@ -35,7 +35,6 @@ import org.kingcobra.bft.internal.wire.BackupHeaderProto;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
@@ -122,7 +121,7 @@ public final class BackupFile {
         }
 
         void decision(Message.Decided decided) throws IOException {
-            write(DECISION, MessageCodec.encode(decided, FormatVersion.V2));
+            write(DECISION, MessageCodec.encode(decided));
         }
 
         void checkpoint(Certificate certificate, ByteString summary) throws IOException {

@@ -22,6 +22,7 @@ import org.kingcobra.bft.internal.log.Retention.RecordTopic;
 import org.kingcobra.bft.internal.log.SegmentWriter.LogEnd;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
+import org.kingcobra.bft.internal.message.MessageCodec;
 
 /**
  * Reads the write-ahead log at startup, and decides whether it still contains every vote that the replica has sent.
@@ -77,14 +78,13 @@ final class Recovery {
         }
     }
 
-    /** A newer log is not damaged. Taking it for damaged would discard its votes. */
-    private void requireKnownFormat(SegmentHeader header) {
-        if (Integer.compareUnsigned(header.format(), settings.format().number()) > 0) {
-            throw new GroupStartException("the write-ahead log is too new: " + SegmentWriter.file(header.index())
-                    + " has format version " + header.format() + ", and this replica reads version "
-                    + settings.format().number()
-                    + " or older. Start it with the newer version, or with an empty data folder so that it"
-                    + " rejoins");
+    /** A log of another release is not damaged. Taking it for damaged would discard its votes. */
+    private static void requireKnownFormat(SegmentHeader header) {
+        if (header.format() != MessageCodec.FORMAT_VERSION) {
+            throw new GroupStartException("the write-ahead log is of another release: "
+                    + SegmentWriter.file(header.index()) + " has format version " + header.format()
+                    + ", and this replica reads only version " + MessageCodec.FORMAT_VERSION
+                    + ". Start it with the release that wrote the log, or with an empty data folder so that it rejoins");
         }
     }
 

@@ -16,7 +16,6 @@ import org.kingcobra.bft.internal.log.LogFiles.SyncMarks;
 import org.kingcobra.bft.internal.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.state.Page;
 
@@ -518,11 +517,9 @@ public final class ReplicaLog {
      * @param salt a secret random number, generated at every start. A client that knew it could send bytes that pass
      *     for frames
      * @param segmentBytes the size at which a segment ends
-     * @param format the version that is written, and the newest that is read
      * @param ring the capacity for votes that outlive the log
      */
-    public record LogSettings(
-            ByteString owner, long salt, int segmentBytes, FormatVersion format, VoteRing.Capacity ring) {
+    public record LogSettings(ByteString owner, long salt, int segmentBytes, VoteRing.Capacity ring) {
         public static final int SEGMENT_BYTES = 64 << 20;
 
         public LogSettings {
@@ -532,11 +529,7 @@ public final class ReplicaLog {
         }
 
         public LogSettings(ByteString owner, long salt, int segmentBytes) {
-            this(owner, salt, segmentBytes, FormatVersion.NEWEST, VoteRing.Capacity.DEFAULT);
-        }
-
-        public LogSettings writing(FormatVersion other) {
-            return new LogSettings(owner, salt, segmentBytes, other, ring);
+            this(owner, salt, segmentBytes, VoteRing.Capacity.DEFAULT);
         }
     }
 }

@@ -54,7 +54,7 @@ record SegmentHeader(
                 .setIncarnation(incarnation.nonce())
                 .setDurable(incarnation.isDurable())
                 .addAllCarried(carried)
-                .setFormat(format == 1 ? 0 : format);
+                .setFormat(format);
         if (!cut.equals(Cut.NONE)) {
             header.setCut(CutProto.newBuilder()
                     .setSequence(cut.sequence())
@@ -84,7 +84,7 @@ record SegmentHeader(
                     new LoggedIncarnation(header.getIncarnation(), header.getDurable()),
                     cut(header),
                     header.getCarriedList(),
-                    header.getFormat() == 0 ? 1 : header.getFormat()));
+                    header.getFormat()));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }

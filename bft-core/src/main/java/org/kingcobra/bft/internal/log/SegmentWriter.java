@@ -13,6 +13,7 @@ import org.kingcobra.bft.internal.log.Retention.RecordTopic;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
+import org.kingcobra.bft.internal.message.MessageCodec;
 
 /**
  * Appends frames to the files (segments) of the write-ahead log.
@@ -81,7 +82,7 @@ final class SegmentWriter {
                 return outcome;
             }
         }
-        Frame frame = chain.next(FrameKind.RECORD, LogRecordCodec.encode(entry, settings.format()));
+        Frame frame = chain.next(FrameKind.RECORD, LogRecordCodec.encode(entry));
         Storage.Outcome outcome = storage.append(openFile, frame.encode(salt));
         if (outcome == Storage.Outcome.WRITTEN) {
             retained.add(entry, new RetainedSegments.Place(index, Math.toIntExact(bytes)), frame.bytes(), salt);
@@ -102,7 +103,7 @@ final class SegmentWriter {
         List<ByteString> carried = newest.values().stream()
                 .map(entry ->
                         entry instanceof LogRecord.Entered entered ? new LogRecord.Entered(entered.regency()) : entry)
-                .map(entry -> LogRecordCodec.encode(entry, settings.format()))
+                .map(LogRecordCodec::encode)
                 .toList();
         SegmentHeader header = new SegmentHeader(
                 settings.owner(),
@@ -115,7 +116,7 @@ final class SegmentWriter {
                 incarnation,
                 cut,
                 carried,
-                settings.format().number());
+                MessageCodec.FORMAT_VERSION);
         Frame opening = chain.next(FrameKind.SEGMENT, header.encode());
         storage.delete(file(next)); // A crash or a failed write may have left a part of it.
         Storage.Outcome outcome = storage.append(file(next), opening.encode(Frame.OPENING));

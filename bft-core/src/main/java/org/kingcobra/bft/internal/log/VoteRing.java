@@ -49,7 +49,6 @@ public final class VoteRing {
     public static final int KEPT_RINGS = 2;
 
     private final Storage storage;
-    private final LogSettings settings;
     private final Capacity capacity;
 
     /** Each write begins with it, because the files outlast incarnations and histories. */
@@ -64,7 +63,6 @@ public final class VoteRing {
     /** @param logged the records of the log at this start */
     VoteRing(Storage storage, LogSettings settings, List<LogRecord> logged) {
         this.storage = storage;
-        this.settings = settings;
         this.capacity = settings.ring();
         this.ownerFrame = frame(FrameKind.SEGMENT, settings.owner());
         NavigableSet<Long> files = LogFiles.numbers(storage, LogFiles.VOTES);
@@ -98,7 +96,7 @@ public final class VoteRing {
     }
 
     private Optional<ByteString> frame(LogRecord entry) {
-        return forAudit(entry).map(part -> frame(FrameKind.RECORD, LogRecordCodec.encode(part, settings.format())));
+        return forAudit(entry).map(part -> frame(FrameKind.RECORD, LogRecordCodec.encode(part)));
     }
 
     private static ByteString frame(FrameKind kind, ByteString payload) {

@@ -11,23 +11,22 @@ import org.kingcobra.bft.internal.wire.ExecutedProto;
 import org.kingcobra.bft.internal.wire.LogRecordProto;
 import org.kingcobra.bft.internal.wire.WroteProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 
 /** Encodes and decodes log records. Decoding never throws: malformed bytes give an empty result. */
 public final class LogRecordCodec {
     private LogRecordCodec() {}
 
-    public static ByteString encode(LogRecord entry, FormatVersion version) {
+    public static ByteString encode(LogRecord entry) {
         LogRecordProto.Builder encoded = LogRecordProto.newBuilder();
         if (entry instanceof LogRecord.Wrote wrote) {
             encoded.setWrote(WroteProto.newBuilder()
                     .setWrite(
-                            ProtoConverters.encode(wrote.write(), wrote.batch().digest(), version))
+                            ProtoConverters.encode(wrote.write(), wrote.batch().digest()))
                     .setBatch(ProtoConverters.encode(wrote.batch())));
         } else if (entry instanceof LogRecord.Accepted accepted) {
             encoded.setAccepted(AcceptedProto.newBuilder()
                     .setAccept(ProtoConverters.encode(
-                            accepted.accept(), accepted.lock().digest(), version))
+                            accepted.accept(), accepted.lock().digest()))
                     .setLock(ProtoConverters.encode(accepted.lock())));
         } else if (entry instanceof LogRecord.Stopped stopped) {
             encoded.setStopped(ProtoConverters.encode(stopped.stop()));
@@ -41,7 +40,7 @@ public final class LogRecordCodec {
         } else if (entry instanceof LogRecord.Decided decided) {
             DecidedProto.Builder proto = DecidedProto.newBuilder()
                     .setCertificate(decided.batch()
-                            .map(batch -> ProtoConverters.encode(decided.decision(), batch.digest(), version))
+                            .map(batch -> ProtoConverters.encode(decided.decision(), batch.digest()))
                             .orElseGet(() -> ProtoConverters.encode(decided.decision())));
             decided.batch().ifPresent(batch -> proto.setBatch(ProtoConverters.encode(batch)));
             encoded.setDecided(proto);
@@ -58,7 +57,6 @@ public final class LogRecordCodec {
         return encoded.build().toByteString();
     }
 
-    /** Reads every version. */
     public static Optional<LogRecord> decode(ByteString bytes) {
         try { // A copy, because a slice would keep its whole segment in memory.
             return Optional.of(decode(BoundedProtoParser.parse(
@@ -90,13 +88,13 @@ public final class LogRecordCodec {
 
     private static LogRecord wrote(WroteProto wrote) {
         Batch batch = ProtoConverters.batch(wrote.getBatch());
-        return new LogRecord.Wrote(ProtoConverters.vote(wrote.getWrite(), batch.digest(), FormatVersion.NEWEST), batch);
+        return new LogRecord.Wrote(ProtoConverters.vote(wrote.getWrite(), batch.digest()), batch);
     }
 
     private static LogRecord accepted(AcceptedProto accepted) {
         Certificate lock = ProtoConverters.certificate(accepted.getLock());
         return new LogRecord.Accepted(
-                ProtoConverters.vote(accepted.getAccept(), lock.digest(), FormatVersion.NEWEST), lock);
+                ProtoConverters.vote(accepted.getAccept(), lock.digest()), lock);
     }
 
     private static LogRecord decided(DecidedProto decided) {
@@ -105,6 +103,6 @@ public final class LogRecordCodec {
         }
         Batch batch = ProtoConverters.batch(decided.getBatch());
         return new LogRecord.Decided(
-                ProtoConverters.certificate(decided.getCertificate(), batch.digest(), FormatVersion.NEWEST), batch);
+                ProtoConverters.certificate(decided.getCertificate(), batch.digest()), batch);
     }
 }

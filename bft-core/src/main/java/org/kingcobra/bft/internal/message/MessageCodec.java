@@ -27,36 +27,33 @@ import org.kingcobra.bft.internal.wire.StatusProto;
 import org.kingcobra.bft.internal.wire.StopDataBodyProto;
 import org.kingcobra.bft.internal.wire.SuspectProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 
 /**
  * Encodes and decodes messages, certificates and evidence. Decoding never throws: malformed bytes give an empty result.
  */
 public final class MessageCodec {
+    /** The version of messages and log records. Links and log segments name it, and any other is refused. */
+    public static final int FORMAT_VERSION = 2;
+
     private static final int URGENT_BYTES_MAX = 32 << 10;
     private static final List<MessageBodyId.Kind> BODY_KINDS = List.of(MessageBodyId.Kind.values());
 
     private MessageCodec() {}
 
-    /** Encodes in the newest version. A link uses the version that its ends have agreed on. */
     public static ByteString encode(Message message) {
-        return encode(message, FormatVersion.NEWEST);
+        return toProto(message).toByteString();
     }
 
-    public static ByteString encode(Message message, FormatVersion version) {
-        return toProto(message, version).toByteString();
-    }
-
-    private static OrderMessage toProto(Message message, FormatVersion version) {
+    private static OrderMessage toProto(Message message) {
         OrderMessage.Builder encoded = OrderMessage.newBuilder();
         if (message instanceof Message.Propose propose) {
             encoded.setPropose(ProposeProto.newBuilder()
                     .setVote(ProtoConverters.encode(
-                            propose.vote(), propose.batch().digest(), version))
+                            propose.vote(), propose.batch().digest()))
                     .setBatch(ProtoConverters.encode(propose.batch())));
         } else if (message instanceof Message.ProposeDigests propose) {
             encoded.setProposeDigests(ProposeDigestsProto.newBuilder()
-                    .setVote(ProtoConverters.encode(propose.vote(), Batch.digestOf(propose.envelopes()), version))
+                    .setVote(ProtoConverters.encode(propose.vote(), Batch.digestOf(propose.envelopes())))
                     .addAllEnvelopes(Lists.transform(propose.envelopes(), Digest::bytes)));
         } else if (message instanceof Message.VoteMessage vote) {
             encoded.setCast(ProtoConverters.encode(vote.vote()));
@@ -98,7 +95,7 @@ public final class MessageCodec {
                     .setSequence(found.sequence())
                     .setBatch(ProtoConverters.encode(found.batch())));
         } else if (message instanceof Message.Decided decided) {
-            encoded.setDecided(decidedProto(decided, version));
+            encoded.setDecided(decidedProto(decided));
         } else if (message instanceof Message.StableCheckpoint stable) {
             encoded.setStableCheckpoint(ProtoConverters.encode(stable.certificate()));
         } else {
@@ -145,30 +142,25 @@ public final class MessageCodec {
                 .setFarBehind(status.isFarBehind());
     }
 
-    private static DecidedProto.Builder decidedProto(Message.Decided decided, FormatVersion version) {
+    private static DecidedProto.Builder decidedProto(Message.Decided decided) {
         return DecidedProto.newBuilder()
                 .setCertificate(ProtoConverters.encode(
-                        decided.certificate(), decided.batch().digest(), version))
+                        decided.certificate(), decided.batch().digest()))
                 .setBatch(ProtoConverters.encode(decided.batch()));
     }
 
     public static Optional<Message> decode(ByteString bytes) {
-        return decode(bytes, FormatVersion.NEWEST);
-    }
-
-    /** Reads this version and all earlier ones. */
-    public static Optional<Message> decode(ByteString bytes, FormatVersion version) {
         try {
-            return Optional.of(decode(BoundedProtoParser.parse(OrderMessage.getDefaultInstance(), bytes), version));
+            return Optional.of(decode(BoundedProtoParser.parse(OrderMessage.getDefaultInstance(), bytes)));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty(); // The caller reports it as malformed.
         }
     }
 
-    private static Message decode(OrderMessage message, FormatVersion version) {
+    private static Message decode(OrderMessage message) {
         return switch (message.getMessageCase()) {
-            case PROPOSE -> propose(message.getPropose(), version);
-            case PROPOSE_DIGESTS -> proposeDigests(message.getProposeDigests(), version);
+            case PROPOSE -> propose(message.getPropose());
+            case PROPOSE_DIGESTS -> proposeDigests(message.getProposeDigests());
             case CAST -> new Message.VoteMessage(ProtoConverters.vote(message.getCast()));
             case STOP -> new Message.Stop(ProtoConverters.vote(message.getStop()));
             case STOP_DATA -> new Message.StopData(ProtoConverters.stopData(message.getStopData()));
@@ -197,29 +189,29 @@ public final class MessageCodec {
                 new Message.FoundBatch(
                         message.getFoundBatch().getSequence(),
                         ProtoConverters.batch(message.getFoundBatch().getBatch()));
-            case DECIDED -> decided(message.getDecided(), version);
+            case DECIDED -> decided(message.getDecided());
             case STABLE_CHECKPOINT ->
                 new Message.StableCheckpoint(ProtoConverters.certificate(message.getStableCheckpoint()));
             case MESSAGE_NOT_SET -> throw new IllegalArgumentException("expected a message of the ordering protocol");
         };
     }
 
-    private static Message propose(ProposeProto propose, FormatVersion version) {
+    private static Message propose(ProposeProto propose) {
         Batch batch = ProtoConverters.batch(propose.getBatch());
-        return new Message.Propose(ProtoConverters.vote(propose.getVote(), batch.digest(), version), batch);
+        return new Message.Propose(ProtoConverters.vote(propose.getVote(), batch.digest()), batch);
     }
 
-    private static Message proposeDigests(ProposeDigestsProto propose, FormatVersion version) {
+    private static Message proposeDigests(ProposeDigestsProto propose) {
         List<Digest> envelopes =
                 propose.getEnvelopesList().stream().map(Digest::new).toList();
         return new Message.ProposeDigests(
-                ProtoConverters.vote(propose.getVote(), Batch.digestOf(envelopes), version), envelopes);
+                ProtoConverters.vote(propose.getVote(), Batch.digestOf(envelopes)), envelopes);
     }
 
-    private static Message decided(DecidedProto decided, FormatVersion version) {
+    private static Message decided(DecidedProto decided) {
         Batch batch = ProtoConverters.batch(decided.getBatch());
         return new Message.Decided(
-                ProtoConverters.certificate(decided.getCertificate(), batch.digest(), version), batch);
+                ProtoConverters.certificate(decided.getCertificate(), batch.digest()), batch);
     }
 
     private static Message status(StatusProto status) {

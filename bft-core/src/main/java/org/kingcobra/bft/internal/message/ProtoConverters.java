@@ -13,7 +13,6 @@ import org.kingcobra.bft.internal.wire.StopDataProto;
 import org.kingcobra.bft.internal.wire.SyncProto;
 import org.kingcobra.bft.internal.wire.VoteProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
@@ -61,41 +60,33 @@ final class ProtoConverters {
                 vote.getSignature());
     }
 
-    /** From version 2 on, the digest is omitted if the reader can compute it. */
-    static VoteProto encode(Vote vote, Digest implied, FormatVersion version) {
+    /** The digest is omitted if the reader can compute it. */
+    static VoteProto encode(Vote vote, Digest implied) {
         VoteProto whole = encode(vote);
-        return isImplied(vote.digest(), implied, version)
+        return vote.digest().equals(implied)
                 ? whole.toBuilder().clearDigest().build()
                 : whole;
     }
 
-    static Vote vote(VoteProto vote, Digest implied, FormatVersion version) {
+    static Vote vote(VoteProto vote, Digest implied) {
         return vote(
-                isLeftOut(vote.getDigest(), version)
+                vote.getDigest().isEmpty()
                         ? vote.toBuilder().setDigest(implied.bytes()).build()
                         : vote);
     }
 
-    static CertificateProto encode(Certificate certificate, Digest implied, FormatVersion version) {
+    static CertificateProto encode(Certificate certificate, Digest implied) {
         CertificateProto whole = encode(certificate);
-        return isImplied(certificate.digest(), implied, version)
+        return certificate.digest().equals(implied)
                 ? whole.toBuilder().clearDigest().build()
                 : whole;
     }
 
-    static Certificate certificate(CertificateProto certificate, Digest implied, FormatVersion version) {
+    static Certificate certificate(CertificateProto certificate, Digest implied) {
         return certificate(
-                isLeftOut(certificate.getDigest(), version)
+                certificate.getDigest().isEmpty()
                         ? certificate.toBuilder().setDigest(implied.bytes()).build()
                         : certificate);
-    }
-
-    private static boolean isImplied(Digest digest, Digest implied, FormatVersion version) {
-        return version != FormatVersion.V1 && digest.equals(implied);
-    }
-
-    private static boolean isLeftOut(ByteString digest, FormatVersion version) {
-        return version != FormatVersion.V1 && digest.isEmpty();
     }
 
     static CertificateProto encode(Certificate certificate) {

@@ -10,13 +10,11 @@ import org.kingcobra.bft.model.Digest;
 final class HandshakeCheck {
     private HandshakeCheck() {}
 
-    /** Both sides need a common format.  */
+    /** Both sides need the same format. */
     static Optional<String> mismatch(LinkHelloOrBuilder own, LinkHello peers) {
-        if (Math.min(own.getNewestFormat(), peers.getNewestFormat())
-                < Math.max(own.getOldestFormat(), peers.getOldestFormat())) {
-            return Optional.of("incompatible format versions: one side supports " + own.getOldestFormat() + " to "
-                    + own.getNewestFormat() + ", and the other " + peers.getOldestFormat() + " to "
-                    + peers.getNewestFormat() + ": upgrade the older side");
+        if (own.getFormat() != peers.getFormat()) {
+            return Optional.of("incompatible format versions: one side uses version " + own.getFormat()
+                    + ", and the other version " + peers.getFormat() + ": run the same release on both");
         }
         return Optional.empty();
     }

@@ -26,7 +26,7 @@ final class LinkLog {
 
     void linked(PeerLink link, Connection connection) {
         if (linked.add(link.replicaId) && link.lane == Lane.ORDER_LANE && mayWrite(link.replicaId)) {
-            LOG.info("{} has a link to replica {} in format {}", name, link.replicaId, connection.format());
+            LOG.info("{} has a link to replica {}", name, link.replicaId);
         }
     }
 

@@ -313,7 +313,7 @@ public final class Transport implements AutoCloseable {
             LinkHello.Builder own = handler.hello(Optional.empty());
             handler.learn(connection.hello().getConfigurations());
             HandshakeCheck.judgeAnswer(connection, own)
-                    .ifPresentOrElse(connection::close, () -> establish(connection, own));
+                    .ifPresentOrElse(connection::close, () -> establish(connection));
         } else if (connection.hello().hasTestedAddress()) {
             handler.reachedBy(connection.key(), connection.hello().getTestedAddress());
             connection.send(FrameKind.HELLO, ByteString.EMPTY); // It stays a handshake, with that quota and deadline.
@@ -342,7 +342,7 @@ public final class Transport implements AutoCloseable {
                         .build()
                         .toByteString());
         connection.drain();
-        refusal.ifPresentOrElse(connection::refuse, () -> establish(connection, own));
+        refusal.ifPresentOrElse(connection::refuse, () -> establish(connection));
     }
 
     private Optional<String> admit(Connection connection) {
@@ -369,15 +369,14 @@ public final class Transport implements AutoCloseable {
                         connection.close(reason + ", so key " + key.abbreviated() + " is banned for a minute"));
     }
 
-    private void establish(Connection connection, LinkHello.Builder own) {
+    private void establish(Connection connection) {
         if (!connection.isOpen()) {
             return;
         }
-        int format = Math.min(own.getNewestFormat(), connection.hello().getNewestFormat());
         quotas.established(connection);
         int clientBytesMax = connection.isMonitor() ? HELLO_BYTES_MAX : settings.clientFrameBytesMax;
         PeerLink link = connection.link;
-        connection.establish(format, link == null ? clientBytesMax : REPLICA_FRAME_BYTES_MAX);
+        connection.establish(link == null ? clientBytesMax : REPLICA_FRAME_BYTES_MAX);
         if (link == null) {
             handler.clientOpened(connection);
         } else {

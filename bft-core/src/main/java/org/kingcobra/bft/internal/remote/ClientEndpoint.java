@@ -54,7 +54,6 @@ import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 
 /** An application's links to a group: for one client, or for one question about the group's status. */
@@ -409,7 +408,6 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 new Digest(report.getChainHead()),
                 report.getLeader(),
                 report.getLinkedPeers(),
-                link.get().hello().getNewestFormat(),
                 link.get().peerExpiry(),
                 Optional.of(report.getHistory())
                         .filter(bytes -> !bytes.isEmpty())
@@ -503,7 +501,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
-        return LinkCodec.hello(FormatVersion.NEWEST, configurations())
+        return LinkCodec.hello(configurations())
                 .setSession(session)
                 .setHistory(historyId.map(Digest::bytes).orElse(ByteString.EMPTY));
     }

@@ -14,7 +14,6 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 
 /** Fetches one recent batch from a group's logs. That needs no agreement on results, so it also works after a split. */
@@ -43,8 +42,7 @@ public final class DecidedBatches {
                 Membership signers = Membership.first(links.configurations(), Ed25519.fastest())
                         .inHistory(config.historyId().orElseThrow());
                 if (response.getDecisionsCount() > 0
-                        && MessageCodec.decode(response.getDecisions(0), FormatVersion.NEWEST)
-                                        .orElse(null)
+                        && MessageCodec.decode(response.getDecisions(0)).orElse(null)
                                 instanceof Message.Decided decided
                         && decided.certificate().sequence() == sequence
                         && decided.certificate().digest().equals(decided.batch().digest())

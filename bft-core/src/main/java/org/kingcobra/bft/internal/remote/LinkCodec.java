@@ -19,6 +19,7 @@ import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.net.Connection;
@@ -39,7 +40,6 @@ import org.kingcobra.bft.internal.wire.LinkSpent;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.Usage;
 
@@ -50,10 +50,9 @@ public final class LinkCodec {
 
     private LinkCodec() {}
 
-    static LinkHello.Builder hello(FormatVersion newest, ConfigurationChain chain) {
+    static LinkHello.Builder hello(ConfigurationChain chain) {
         return LinkHello.newBuilder()
-                .setOldestFormat(FormatVersion.V1.number())
-                .setNewestFormat(newest.number())
+                .setFormat(MessageCodec.FORMAT_VERSION)
                 .setConfiguration(chain.newest().number());
     }
 

@@ -11,7 +11,6 @@ import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.LinkMark;
-import org.kingcobra.bft.model.FormatVersion;
 
 /**
  * Answers the requests of a client that takes a backup. It serves the snapshot of a stable checkpoint, and the batches
@@ -67,7 +66,7 @@ final class BackupServer {
         long bytes = 0;
         for (long sequence = after + 1; bytes < RESPONSE_BYTES && decisionBytes.take(asker, 0, nowMicros); sequence++) {
             Optional<ByteString> decision =
-                    order.decision(sequence).map(decided -> MessageCodec.encode(decided, FormatVersion.NEWEST));
+                    order.decision(sequence).map(MessageCodec::encode);
             if (decision.isEmpty()) {
                 return;
             }

@@ -28,7 +28,6 @@ import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
@@ -437,13 +436,13 @@ public final class Startup {
     private final class BootstrapIo implements BootstrapConsensus.Io {
         @Override
         public void send(int to, Message message) {
-            io.send(to, FrameKind.BOOTSTRAP, MessageCodec.encode(message, FormatVersion.V1));
+            io.send(to, FrameKind.BOOTSTRAP, MessageCodec.encode(message));
         }
 
         @Override
         public void log(LogRecord entry) {
             store(record.toBuilder()
-                    .addBootstrapLog(LogRecordCodec.encode(entry, FormatVersion.V1))
+                    .addBootstrapLog(LogRecordCodec.encode(entry))
                     .build());
         }
     }

@@ -7,7 +7,6 @@ import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
-import org.kingcobra.bft.model.FormatVersion;
 
 /**
  * Carries a replica's messages. A test wraps an embedded group's links to lose, delay or change messages
@@ -45,11 +44,6 @@ public interface Links {
     /** An unsigned message of a replica to a client. */
     default void notice(int from, ReplicaNotice notice, Consumer<ReplicaNotice> client) {
         client.accept(notice);
-    }
-
-    /** The newest format that the receiver reads. */
-    default FormatVersion format(int to) {
-        return FormatVersion.NEWEST;
     }
 
     /** As {@code ReplicaIo.configured}, for the replica with this id. */

@@ -29,16 +29,12 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Usage;
 
 /**
  * One replica's storage, which outlasts its crashes: a folder, or memory. It is open from one start to the next stop.
  */
 public final class ReplicaDisk {
-    /** The format that the replica writes, which is also the newest that it reads. */
-    public final FormatVersion format;
-
     private final Optional<Path> folder;
     private final Durability durability;
 
@@ -48,9 +44,7 @@ public final class ReplicaDisk {
     /** The reason why its next start must quarantine the files although they look intact. */
     private volatile Optional<String> distrust = Optional.empty();
 
-    ReplicaDisk(Optional<GroupOptions.Folder> own, FormatVersion format) {
-        this.format = format;
-
+    ReplicaDisk(Optional<GroupOptions.Folder> own) {
         this.folder = own.map(GroupOptions.Folder::path);
         this.durability = own.map(GroupOptions.Folder::durability).orElse(Durability.MEMORY);
         FirstBoot.init(memory);
@@ -69,8 +63,7 @@ public final class ReplicaDisk {
         Membership membership = config.replica().membership();
         ByteString owner =
                 new LogOwner(membership.group(), config.replica().replicaId(), membership.historyId()).encode();
-        LogSettings log =
-                new LogSettings(owner, new SecureRandom().nextLong(), LogSettings.SEGMENT_BYTES).writing(format);
+        LogSettings log = new LogSettings(owner, new SecureRandom().nextLong(), LogSettings.SEGMENT_BYTES);
         Digest nonce = new Digest(Identities.nonce());
         Optional<Boot> boot = distrust.isPresent()
                 ? Boot.amnesiac(open(), log, durability, config, new Boot.Amnesia(nonce, distrust.get()))

@@ -50,7 +50,7 @@ public record ReplicaSetup(
                 mounts,
                 orderSettings(group.rules(), settings),
                 heap,
-                new ReplicaDisk(folder, settings.formatVersion()),
+                new ReplicaDisk(folder),
                 signatures,
                 VerifierPool.configuredThreads());
     }

@@ -28,7 +28,7 @@ import org.kingcobra.testing.TestStorage;
 class VoteRingTest {
     private static final VoteRing.Capacity RING = new VoteRing.Capacity(3, 4_096, 1_024);
     private static final LogSettings SETTINGS =
-            new LogSettings(Entries.SETTINGS.owner(), 7, 1 << 20, Entries.SETTINGS.format(), RING);
+            new LogSettings(Entries.SETTINGS.owner(), 7, 1 << 20, RING);
     private static final int INTERVAL = 4;
 
     private final TestStorage storage = new TestStorage();

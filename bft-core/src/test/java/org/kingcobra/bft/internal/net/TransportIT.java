@@ -59,7 +59,7 @@ class TransportIT {
         final Transport transport;
         final AtomicInteger pauses = new AtomicInteger();
         volatile boolean isPausing;
-        volatile LinkHello hello = formats(1, 2);
+        volatile LinkHello hello = format(2);
         volatile CompletableFuture<Boolean> reading = CompletableFuture.completedFuture(true);
 
         Side(SslProvider provider) throws IOException {
@@ -135,11 +135,8 @@ class TransportIT {
         }
     }
 
-    private static LinkHello formats(int oldest, int newest) {
-        return LinkHello.newBuilder()
-                .setOldestFormat(oldest)
-                .setNewestFormat(newest)
-                .build();
+    private static LinkHello format(int version) {
+        return LinkHello.newBuilder().setFormat(version).build();
     }
 
     private static ConditionFactory await() {
@@ -226,16 +223,17 @@ class TransportIT {
     }
 
     @Test
-    void aLinkSpeaksTheNewestCommonFormat() throws IOException {
+    void aLinkRefusesAnyOtherFormat() throws IOException {
         Side dialer = side();
         Side listener = side();
-        dialer.hello = formats(3, 4);
+        dialer.hello = format(3);
         pair(dialer, listener);
-        dialer.awaitProblem("upgrade the older side");
+        dialer.awaitProblem("the other version 3: run the same release on both");
+        dialer.hello = format(1);
+        dialer.awaitProblem("the other version 1: run the same release on both");
 
-        dialer.hello = formats(1, 4);
-        assertEquals(
-                List.of(2, 2), List.of(dialer.link().format(), listener.link().format()));
+        dialer.hello = format(2);
+        assertEquals(dialer.link().hello().getFormat(), listener.link().hello().getFormat());
     }
 
     @Test

@@ -35,7 +35,6 @@ import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.internal.wire.SlotProto;
 import org.kingcobra.bft.internal.wire.VoteProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 
 class MessageCodecTest {
     private static final Certificate DECISION = TestReplica.certificate(SignedKind.ACCEPT, 1, 2, ONE);
@@ -130,37 +129,17 @@ class MessageCodecTest {
     @ParameterizedTest
     @MethodSource("records")
     void everyLogRecordSurvivesEncodingAndDecoding(LogRecord entry) {
-        assertEquals(Optional.of(entry), LogRecordCodec.decode(LogRecordCodec.encode(entry, FormatVersion.NEWEST)));
-    }
-
-    @ParameterizedTest
-    @MethodSource("messages")
-    void versionTwoSavesTheDigestOfABatchAndVersionOneCannotReadThat(Message message) {
-        ByteString newer = MessageCodec.encode(message, FormatVersion.V2);
-        ByteString older = MessageCodec.encode(message, FormatVersion.V1);
-        boolean isShorter = message instanceof Message.Propose
-                || message instanceof Message.ProposeDigests
-                || message instanceof Message.Decided;
-
-        assertEquals(Optional.of(message), MessageCodec.decode(newer, FormatVersion.V2));
-        assertEquals(Optional.of(message), MessageCodec.decode(older, FormatVersion.V1));
-        assertEquals(isShorter, older.size() - newer.size() >= 34);
-        assertEquals(isShorter, MessageCodec.decode(newer, FormatVersion.V1).isEmpty());
+        assertEquals(Optional.of(entry), LogRecordCodec.decode(LogRecordCodec.encode(entry)));
     }
 
     @Test
-    void versionTwoKeepsADigestThatIsNotTheBatchs() {
+    void aDigestIsWrittenOnlyIfItIsNotTheBatchs() {
         Message mismatch = new Message.Propose(TestReplica.propose(1, 2, ONE).vote(), TestReplica.TWO);
+        ByteString written = MessageCodec.encode(mismatch);
+        ByteString implied = MessageCodec.encode(TestReplica.propose(1, 2, TestReplica.TWO));
 
-        assertEquals(Optional.of(mismatch), MessageCodec.decode(MessageCodec.encode(mismatch, FormatVersion.V2)));
-    }
-
-    @Test
-    void aLinkSpeaksTheNewestVersionThatBothEndsKnow() {
-        assertEquals(Optional.of(FormatVersion.V1), FormatVersion.V2.agreeWith(1));
-        assertEquals(Optional.of(FormatVersion.V1), FormatVersion.V1.agreeWith(2));
-        assertEquals(Optional.of(FormatVersion.V2), FormatVersion.V2.agreeWith(99));
-        assertEquals(Optional.empty(), FormatVersion.V2.agreeWith(0));
+        assertEquals(Optional.of(mismatch), MessageCodec.decode(written));
+        assertTrue(written.size() - implied.size() >= 34);
     }
 
     /** A STOPDATA stays in the SYNC of its regency, which every replica keeps and relays. */

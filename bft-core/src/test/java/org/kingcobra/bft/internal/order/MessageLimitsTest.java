@@ -27,7 +27,6 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.GroupSize;
 
 /** The largest messages of a correct replica pass, and those with more parts or bytes are not even parsed. */
@@ -56,7 +55,7 @@ class MessageLimitsTest {
     }
 
     private static boolean admits(Message message) {
-        return LIMITS.admits(MessageCodec.encode(message, FormatVersion.V1));
+        return LIMITS.admits(MessageCodec.encode(message));
     }
 
     @Test

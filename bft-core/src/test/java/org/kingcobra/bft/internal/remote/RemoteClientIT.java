@@ -49,7 +49,7 @@ class RemoteClientIT {
     @BeforeAll
     void start(@TempDir Path folder) throws InterruptedException {
         group = new ChronicleGroup(folder, 4);
-        RemoteClientTest.startInMixedFormats(group);
+        group.start(0, 1, 2, 3);
     }
 
     @AfterAll
@@ -150,12 +150,9 @@ class RemoteClientIT {
         });
         GroupStatus partial = Clients.status(group.config.withAddress(1, FreeAddresses.next()), LoopbackGroup.WAIT);
         assertEquals(
-                List.of(2, 0, 2, 1),
+                List.of(true, false, true, true),
                 partial.replicas().stream()
-                        .map(replicaId -> replicaId
-                                .report()
-                                .map(GroupStatus.SelfReport::formatVersion)
-                                .orElse(0))
+                        .map(replicaId -> replicaId.report().isPresent())
                         .toList());
         assertTrue(partial.faultsStillTolerated() <= 0);
     }

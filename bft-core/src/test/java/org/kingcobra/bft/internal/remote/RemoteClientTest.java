@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.remote;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
 import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
@@ -18,12 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.internal.contract.Chronicle;
-import org.kingcobra.bft.model.FormatVersion;
-import org.kingcobra.testing.LoopbackGroup;
 
 /** A client over sockets, where replica 3 speaks the oldest format. {@link RemoteClientIT} has the rest of the contract. */
 class RemoteClientTest {
@@ -32,14 +27,7 @@ class RemoteClientTest {
     @BeforeEach
     void start(@TempDir Path folder) throws InterruptedException {
         group = new ChronicleGroup(folder, 4);
-        startInMixedFormats(group);
-    }
-
-    static void startInMixedFormats(ChronicleGroup group) throws InterruptedException {
-        ReplicaServer oldest = group.join(
-                3, ChronicleGroup.options(3).withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.V1)));
-        group.start(0, 1, 2);
-        assertTrue(oldest.awaitReady(LoopbackGroup.WAIT));
+        group.start(0, 1, 2, 3);
     }
 
     @AfterEach

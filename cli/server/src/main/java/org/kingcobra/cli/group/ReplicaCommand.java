@@ -21,7 +21,6 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.Subcommand;
@@ -127,13 +126,6 @@ public final class ReplicaCommand extends Subcommand {
     private Durability durability = Durability.DURABLE;
 
     @Option(
-            names = "--format-version",
-            paramLabel = "N",
-            description = "the newest version of the network and log formats to use; lower it to stay compatible with"
-                    + " an older release (default: ${DEFAULT-VALUE})")
-    private int formatVersion = FormatVersion.NEWEST.number();
-
-    @Option(
             names = "--leader-timeout-ms",
             paramLabel = "N",
             description = "how long a request may be pending before the replica suspects the leader, in"
@@ -226,8 +218,7 @@ public final class ReplicaCommand extends Subcommand {
         EngineSettings settings = EngineSettings.DEFAULT
                 .withLeaderTimeout(Duration.ofMillis(leaderTimeoutMillis))
                 .withLeaderTerm(Duration.ofMillis(leaderTermMillis))
-                .withConfirmedTime(confirmedDate.atStartOfDay(ZoneOffset.UTC).toInstant())
-                .withFormatVersion(FormatVersion.of(formatVersion));
+                .withConfirmedTime(confirmedDate.atStartOfDay(ZoneOffset.UTC).toInstant());
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withIdentity(config.identity(key.orElse(config.keys().nameOfReplica(id))))
                 .withSettings(settings);

@@ -104,7 +104,6 @@ public final class StatusCommand extends Subcommand {
             Digest chainHead,
             Optional<Digest> history,
             int linkedPeers,
-            int formatVersion,
             Instant certificateExpiry,
             List<RoundTripJson> roundTrips,
             Optional<CatchUpJson> catchUp,
@@ -267,7 +266,7 @@ public final class StatusCommand extends Subcommand {
                 Strings.padEnd("address", width, ' '),
                 "key",
                 "state",
-                "     batch  chain     history   links  format  certificate until     round trips, ms"));
+                "     batch  chain     history   links  certificate until     round trips, ms"));
         for (GroupStatus.MemberStatus replicaId : status.replicas()) {
             String state = state(replicaId)
                     + (status.leader().orElse(-1) == replicaId.id() ? ", leader" : "")
@@ -303,7 +302,6 @@ public final class StatusCommand extends Subcommand {
                                 own.chainHead(),
                                 own.historyId(),
                                 own.linkedPeers(),
-                                own.formatVersion(),
                                 own.certificateExpiry(),
                                 own.roundTrips().entrySet().stream()
                                         .map(each -> new RoundTripJson(
@@ -333,12 +331,11 @@ public final class StatusCommand extends Subcommand {
     private static String details(GroupStatus.SelfReport report) {
         return String.format(
                 Locale.ROOT,
-                "%10d  %-8.8s  %-8.8s  %5d  %6d  %s",
+                "%10d  %-8.8s  %-8.8s  %5d  %s",
                 report.sequence(),
                 report.chainHead().abbreviated(),
                 report.historyId().map(Digest::abbreviated).orElse("none"),
                 report.linkedPeers(),
-                report.formatVersion(),
                 report.certificateExpiry());
     }
 

@@ -31,7 +31,6 @@ class GovernCommandTest {
                 Digest.ZERO,
                 0,
                 3,
-                2,
                 Instant.EPOCH,
                 Optional.empty(),
                 List.of(),

@@ -44,7 +44,6 @@ class StatusAdviceTest {
                             head,
                             0,
                             3,
-                            2,
                             Instant.EPOCH,
                             Optional.of(historyId),
                             List.of(foreignPeers),

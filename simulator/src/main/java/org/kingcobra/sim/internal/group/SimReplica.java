@@ -90,7 +90,9 @@ final class SimReplica {
     private final BatchValidation validation;
 
     private final SimDisk disk;
-    private final ReplicaFormat format;
+    /** Messages travel as objects, and encoding them is slow. So a quarter of the replicas check that theirs would decode. */
+    private final boolean checksCodec;
+
     private Outbox outbox;
     /** The configurations in its {@code group.yaml}. */
     private ConfigurationChain firstChain;
@@ -120,8 +122,8 @@ final class SimReplica {
     SimReplica(SimGroup group, int replicaId, SimDisk disk) {
         this.disk = disk;
         this.firstChain = ConfigurationChain.of(group.identities().genesis());
-        this.format = new ReplicaFormat(group, replicaId);
-        this.outbox = format::send;
+        this.checksCodec = group.random("codec " + replicaId).below(4) == 0;
+        this.outbox = this::sendUnchanged;
         this.group = group;
         this.replicaId = replicaId;
         this.clock = group.clock(replicaId);
@@ -171,8 +173,14 @@ final class SimReplica {
         return node.orElseThrow();
     }
 
-    ReplicaFormat format() {
-        return format;
+    private void sendUnchanged(int to, SimMessage message) {
+        if (checksCodec
+                && message instanceof SimMessage.Ordering ordering
+                && !ordering.read(ordering.bytes()).equals(Optional.of(ordering))) {
+            String kind = ordering.message().getClass().getSimpleName();
+            group.violate(VOTES_ARE_KEPT, replicaId, "replica " + to + " cannot read what it sends: " + kind);
+        }
+        group.send(replicaId, to, message);
     }
 
     void speakThrough(Outbox other) {
@@ -215,7 +223,7 @@ final class SimReplica {
         catchUp = new CatchUpCheck(group.settings().leaderTimeoutMicros(), clock.nowMicros());
         ReplicaConfig config = config();
         LogSettings log = new LogSettings(
-                logOwner(), group.randomLong(replicaId), RunContext.SEGMENT_BYTES, format.start(), RunContext.RING);
+                logOwner(), group.randomLong(replicaId), RunContext.SEGMENT_BYTES, RunContext.RING);
         Digest nonce =
                 Digest.hasher().add(replicaId).add(group.randomLong(replicaId)).digest();
         Durability durability = group.deployment().durability();

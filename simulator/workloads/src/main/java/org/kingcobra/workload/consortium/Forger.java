@@ -40,7 +40,6 @@ import org.kingcobra.bft.internal.wire.HistoryEntryProto;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.kernel.BitFlips;
@@ -184,8 +183,7 @@ final class Forger {
     /** An encoded decision of an empty batch. */
     ByteString decision(long sequence) {
         return MessageCodec.encode(
-                new Message.Decided(flawed(SignedKind.ACCEPT, sequence, Batch.EMPTY.digest()), Batch.EMPTY),
-                FormatVersion.NEWEST);
+                new Message.Decided(flawed(SignedKind.ACCEPT, sequence, Batch.EMPTY.digest()), Batch.EMPTY));
     }
 
     /** The same batch, in which one answer is a refusal that the group has not given. */
