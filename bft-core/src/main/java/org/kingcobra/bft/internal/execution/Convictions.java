@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.execution;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Instant;
@@ -36,9 +35,6 @@ import org.kingcobra.bft.state.WorkMeter;
 
 /** Judges accusations against replicas, and keeps the convictions as replicated state (rule 20). */
 final class Convictions {
-    static final ImmutableSet<String> COLLECTIONS =
-            ImmutableSet.of("convictions", "conviction-evidence", BatchFingerprints.COLLECTION);
-
     /** Three signature checks. Each byte of the evidence costs a further step. */
     private static final long ACCUSATION_STEPS = 1 << 15;
 

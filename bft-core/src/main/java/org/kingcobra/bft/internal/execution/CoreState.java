@@ -3,9 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Sets;
 import com.google.common.io.BaseEncoding;
 import com.google.protobuf.ByteString;
 import java.util.Comparator;
@@ -54,23 +52,8 @@ final class CoreState {
     /** The name of its space. It is part of every state root and snapshot, so it cannot change. */
     static final String NAME = "host";
 
-    private static final String ID_FLOOR = "id-floor";
     /** More ids than a group gives out in a year at 30,000 a second. */
     private static final long ID_GAP = 1L << 40;
-
-    /** A state holds these collections only once they are used, so an older state can still be restored. */
-    private static final ImmutableSet<String> ADDED_LATER = ImmutableSet.<String>builder()
-            .addAll(ServiceVersions.COLLECTIONS)
-            .add(ID_FLOOR)
-            .add(Erasure.COLLECTION)
-            .add(ReplicaStarts.COLLECTION)
-            .addAll(Convictions.COLLECTIONS)
-            .addAll(Sanctions.COLLECTIONS)
-            .addAll(ReplicaAvailability.COLLECTIONS)
-            .addAll(StorageLimit.COLLECTIONS)
-            .addAll(JavaRelease.COLLECTIONS)
-            .add(SettingVotes.COLLECTION)
-            .build();
 
     final StateSpace space;
     final ReplicatedCell<AgreedTime> time;
@@ -108,7 +91,7 @@ final class CoreState {
         int replicaCount = genesis.size().n() + genesis.standbys().size();
         memberships = space.cell("memberships", Memberships.codec(replicaCount), Memberships.first(replicaCount));
         events = new EventNumbers(space);
-        idFloor = space.cell(ID_FLOOR, Codec.LONG, 0L);
+        idFloor = space.cell("id-floor", Codec.LONG, 0L);
         clients = space.add("clients", new ClientTable(genesis.replicas(), rules));
         // Nothing changes in a group without an authority, so its state leaves these collections out.
         StateSpace governed = !genesis.authorityKeys().isEmpty() ? space : new StateSpace(NAME, journal);
@@ -132,7 +115,7 @@ final class CoreState {
                         || convictions.convictedMembers().contains(key));
         javaRelease = new JavaRelease(space, configurations);
         settingVotes = new SettingVotes(space);
-        space.enter(Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ADDED_LATER));
+        space.enter(Mount.FIRST_VERSION, space.seal());
         maps = List.copyOf(space.collections(RunMap.class));
     }
 

@@ -23,8 +23,6 @@ import org.kingcobra.bft.state.WorkMeter;
  * bounded part. The disks follow at the next checkpoints, whose summaries name {@link #erasedAt}.
  */
 public final class Erasure {
-    public static final String COLLECTION = "erasure";
-
     /** Clients have this long to fetch the results that they still await. */
     private static final long GRACE_MICROS = 30_000_000;
 
@@ -56,7 +54,7 @@ public final class Erasure {
 
     public Erasure(StateSpace space, ClientTable clients, ExecutionLimits rules) {
         this.progress = space.cell(
-                COLLECTION, RecordCodec.of(Progress.class), new Progress(Phase.IDLE, 0, 0, ByteString.EMPTY, 0));
+                "erasure", RecordCodec.of(Progress.class), new Progress(Phase.IDLE, 0, 0, ByteString.EMPTY, 0));
         this.clients = clients;
         this.work = space.work();
         this.checkpointInterval = rules.checkpointInterval();

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.governance;
 
-import com.google.common.collect.ImmutableSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -22,9 +21,6 @@ import org.kingcobra.bft.state.StateSpace;
  * correct voters share a release, a faulty one cannot choose another. Afterwards only a change of the group setting replaces it.
  */
 public final class JavaRelease {
-    /** The names of its collections. */
-    public static final ImmutableSet<String> COLLECTIONS = ImmutableSet.of("java-release", "java-hosts");
-
     public static final int OLDEST = 17;
 
     /** A feature release appears every six months (JEP 322). */

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.governance;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,8 +17,6 @@ import org.kingcobra.bft.state.StateSpace;
  * by observed failures in Zhang, Zheng and Lyu, BFTCloud, CLOUD 2011.
  */
 public final class ReplicaAvailability {
-    public static final ImmutableSet<String> COLLECTIONS = ImmutableSet.of("attendance", "attendance-since");
-
     private static final long INTERVAL_MICROS = TimeUnit.MINUTES.toMicros(Availability.INTERVAL_MINUTES);
     private static final ByteString ABSENT = ByteString.copyFrom(new byte[] {0});
     private static final ByteString PRESENT = ByteString.copyFrom(new byte[] {1});

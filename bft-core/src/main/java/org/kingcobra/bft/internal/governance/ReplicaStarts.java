@@ -19,9 +19,6 @@ import org.kingcobra.bft.state.StateSpace;
  * continues the other, regardless of the services' results. PostgreSQL's timelines serve the same purpose.
  */
 public final class ReplicaStarts {
-    /** The collection's name in the {@code CoreState}. */
-    public static final String COLLECTION = "starts";
-
     /** The limit is for each replica, so a faulty one displaces only its own starts. */
     static final int STARTS_KEPT = 32;
 
@@ -31,7 +28,7 @@ public final class ReplicaStarts {
 
     public ReplicaStarts(StateSpace space) {
         starts = space.map(
-                COLLECTION,
+                "starts",
                 Codec.LONG,
                 Codec.message(StartsState.parser(), ReplicaStarts::encode, ReplicaStarts::decode));
     }

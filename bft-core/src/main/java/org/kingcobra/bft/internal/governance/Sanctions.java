@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.governance;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,9 +28,6 @@ import org.kingcobra.bft.state.StateSpace;
  * have confirmed it, and nothing in this class reads the convictions themselves.
  */
 public final class Sanctions {
-    public static final ImmutableSet<String> COLLECTIONS =
-            ImmutableSet.of("sanctioned", "sanction-confirmations", "replacements-resumed");
-
     /**
      * A standby has caught up if the group is at most this many batches ahead when it executes the standby's command.
      */

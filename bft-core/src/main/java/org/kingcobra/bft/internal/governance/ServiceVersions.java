@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -31,9 +30,6 @@ import org.kingcobra.bft.state.StateSpace;
  * 19). No rule here looks at this replica's own mounts, so replicas of different releases switch at the same sequence.
  */
 public final class ServiceVersions {
-    /** The collections of this class. Both are left out of a state until they are used. */
-    public static final Set<String> COLLECTIONS = ImmutableSortedSet.of("services", "announcements");
-
     /** The largest announcement. It bounds the state that a faulty replica can add. Two fit into a replica's envelope. */
     public static final int ANNOUNCEMENT_BYTES_MAX = 20 << 10;
 

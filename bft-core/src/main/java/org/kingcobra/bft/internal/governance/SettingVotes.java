@@ -15,13 +15,10 @@ import org.kingcobra.bft.state.StateSpace;
  * on a network never asks for one, so faulty replicas cannot form that quorum.
  */
 public final class SettingVotes {
-    /** The name of its collection. */
-    public static final String COLLECTION = "setting-votes";
-
     private final ReplicatedMap<ClientId, ByteString> votes;
 
     public SettingVotes(StateSpace space) {
-        votes = space.map(COLLECTION, Codec.CLIENT, Codec.BYTES);
+        votes = space.map("setting-votes", Codec.CLIENT, Codec.BYTES);
     }
 
     /** Where several keys share the authority, not even a quorum of replicas may bypass its threshold. */

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.governance;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.math.LongMath;
 import java.math.RoundingMode;
 import java.util.List;
@@ -30,9 +29,6 @@ import org.kingcobra.bft.state.StateSpace;
  * <p>The limit never shrinks, because that would drop retained events.
  */
 public final class StorageLimit {
-    /** The names of its collections. */
-    public static final ImmutableSet<String> COLLECTIONS = ImmutableSet.of("storage-limit", "storable");
-
     private final ExecutionLimits initial;
     private final Configurations configurations;
     private final Predicate<ClientId> isDistrusted;
