@@ -63,7 +63,7 @@ public final class Backups {
      *
      * @param genesis of the new group. No command and no vote of the old group counts in it
      * @param oldReplicas the keys of all replicas that the old group is known to have had, including replaced ones. Destroy them
-     * @param source the backup or folder that the state is from
+     * @param source a backup or folder that holds the last recovered batch
      * @param sequence the last recovered batch of the old group. Later batches are lost
      * @param agreedTime the old group's time at that batch
      * @param warnings further notes for the operator, in whole sentences
@@ -192,9 +192,9 @@ public final class Backups {
      * It keeps the authority, the client policy, and the names and
      * settings of the old {@code group.yaml}. Clients keep their keys, and move by getting the new file.
      *
-     * @param from backups, or the owner's data folders. The longest one that verifies is used, and none is changed
+     * @param from backups, or the owner's data folders. Every certified batch in them is used, and none is changed
      * @param mounts all services of the old group. They execute the batches after its last checkpoint again
-     * @throws IOException if no source verifies, keys of the authority are missing, the mounts do not
+     * @throws IOException if no source verifies, two contradict each other, keys of the authority are missing, the mounts do not
      *     fit, or the new folder is not empty or cannot be written
      * @throws IllegalArgumentException if a quorum of the old group answers, unless it is split
      */
@@ -206,12 +206,13 @@ public final class Backups {
     /**
      * Rebuilds a lost group's state for one party, as each party does for itself. Nothing is written.
      *
-     * @param from the backups of all parties. The longest one that verifies is used, and those that do not cause warnings
+     * @param from the backups of all parties. Every certified batch in them is used, so a forged one can do no harm
      * @param old the party's own newest {@code group.yaml}, against which the source is verified
      * @param parties new cards, whose replicas have new keys. Each party keeps its own key, unless the caller
      *     {@linkplain OldGroup#confirming confirms} a change
      * @param rules the new group's rules. With those of {@code old}, it keeps a storage limit that was raised later
-     * @throws IOException if no backup verifies, a source is a folder, or the mounts or the cards do not fit
+     * @throws IOException if no backup verifies, two contradict each other, a source is a folder, or the mounts or the
+     *     cards do not fit
      */
     public static Rebuilt rebuild(
             List<Path> from, OldGroup old, Consortium parties, GroupConfig.Rules rules, Mount... mounts)

@@ -3,37 +3,41 @@ package org.kingcobra.bft.internal.backup;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ListMultimap;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import com.google.common.collect.MultimapBuilder;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
-import java.io.BufferedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.BackupHeaderProto;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.HeadProto;
+import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
@@ -46,7 +50,15 @@ public final class BackupFile {
     private static final byte[] MAGIC = "KingCobra backup 2\n".getBytes(StandardCharsets.US_ASCII);
 
     private static final int BUFFER_BYTES = 1 << 20;
+    private static final int FRAMING_BYTES = 1 + Integer.BYTES;
+
+    // These bound the memory that one forged entry can take. A reader keeps the header, so its limit is lower.
     private static final int ENTRY_BYTES_MAX = 64 << 20;
+    private static final int SINGLE_ENTRY_BYTES_MAX = 4 << 20;
+    private static final int FIELDS_MAX = 1 << 18;
+
+    /** A header keeps only the last heads. Each covers all answers before it. */
+    private static final int HEADS_MAX = 1 << 12;
 
     /** A {@code BackupHeaderProto}. It comes first. */
     private static final byte HEADER = 1;
@@ -69,7 +81,17 @@ public final class BackupFile {
     public record Contents(
             Optional<RecoveryResult.Snapshot> snapshot, List<Message.Decided> decisions, List<HeadProto> heads) {}
 
-    private BackupFile() {}
+    private final Path path;
+    private final FileChannel channel;
+
+    /** Where the entries end, and the checksum begins. */
+    private final long end;
+
+    private BackupFile(Path path, FileChannel channel) throws IOException {
+        this.path = path;
+        this.channel = channel;
+        this.end = channel.size() - Digest.BYTES;
+    }
 
     /** Writes the contents as a backup of the restored state's history. */
     public static Backups.Backup write(Path file, GroupRecord group, StoredGroup.Restored state, Contents contents)
@@ -115,7 +137,7 @@ public final class BackupFile {
                     BackupHeaderProto.newBuilder()
                             .setGroup(group.encode())
                             .setHistory(historyId.bytes())
-                            .addAllHeads(heads)
+                            .addAllHeads(Iterables.skip(heads, Math.max(0, heads.size() - HEADS_MAX)))
                             .build()
                             .toByteString());
         }
@@ -169,67 +191,96 @@ public final class BackupFile {
         }
     }
 
-    /** Reads a backup. Its pages stay in the file. */
+    /** Reads the header of a backup. Its batches and pages stay in the file, because a forger may have added any number. */
     @SuppressWarnings("IllegalCatch") // No forged file may end a recovery from the others.
     static StoredHistory read(Path file) throws IOException {
-        MessageDigest sha256 = Digest.newSha256();
         FileChannel channel = FileChannel.open(file);
-        ListMultimap<Byte, FilePage> entries =
-                MultimapBuilder.treeKeys().arrayListValues().build();
-        try (var in = new DataInputStream(
-                new DigestInputStream(new BufferedInputStream(Files.newInputStream(file)), sha256))) {
-            checkArgument(Arrays.equals(in.readNBytes(MAGIC.length), MAGIC), "it begins differently");
-            for (long at = MAGIC.length, end = channel.size() - Digest.BYTES; at < end; ) {
-                byte kind = in.readByte();
-                int length = in.readInt();
-                at += 1L + Integer.BYTES + length;
-                checkArgument(length >= 0 && length <= ENTRY_BYTES_MAX && at <= end, "an entry has a wrong length");
-                entries.put(kind, new FilePage(file, channel, at - length, length, Digest.of(in.readNBytes(length))));
-            }
-            checkArgument(Arrays.equals(sha256.digest(), in.readNBytes(Digest.BYTES)), "its checksum does not match");
-            return decode(file, entries);
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            entries.clear();
+        try {
+            return new BackupFile(file, channel).claims();
+        } catch (IOException | RuntimeException e) {
             channel.close();
             throw new IOException(
-                    file + " is damaged, truncated, too large for the heap or not a backup of this release: "
-                            + e.getMessage(),
-                    e);
+                    file + " is damaged, truncated or not a backup of this release: " + e.getMessage(), e);
         }
     }
 
-    private static StoredHistory decode(Path file, ListMultimap<Byte, FilePage> entries) throws IOException {
-        BackupHeaderProto header = BackupHeaderProto.parseFrom(only(entries.get(HEADER)));
-        Optional<Certificate> checkpoint = entries.containsKey(CHECKPOINT)
-                ? MessageCodec.decodeCertificate(CertificateProto.parseFrom(only(entries.get(CHECKPOINT))))
-                : Optional.empty();
-        List<Page> pages = entries.get(PAGE).stream().map(Page::from).toList();
-        // The batches stay in the file until they are executed.
-        Contents contents = new Contents(
-                checkpoint.map(signed ->
-                        new RecoveryResult.Snapshot(signed, new StateImage(only(entries.get(SUMMARY)), pages))),
-                Lists.transform(
-                        entries.get(DECISION), entry -> decided(entry.bytes()).orElseThrow()),
-                header.getHeadsList());
-        List<Certificate> decisions = List.copyOf(Lists.transform(contents.decisions(), Message.Decided::certificate));
-        long last = checkpoint.map(Certificate::sequence).orElse(0L) + decisions.size();
+    private StoredHistory claims() throws IOException {
+        checkArgument(isBackup(path), "it begins differently");
+        byte[] checksum =
+                MoreFiles.asByteSource(path).slice(0, end).hash(Hashing.sha256()).asBytes();
+        checkArgument(Arrays.equals(checksum, bytes(end, Digest.BYTES)), "its checksum does not match");
+        BackupHeaderProto header = BackupHeaderProto.parseFrom(
+                BoundedProtoParser.bounded(BackupHeaderProto.getDefaultInstance(), first(HEADER), FIELDS_MAX));
+        Optional<Certificate> checkpoint = MessageCodec.decodeCertificate(
+                BoundedProtoParser.parse(CertificateProto.getDefaultInstance(), first(CHECKPOINT)));
+        long last = checkpoint.map(Certificate::sequence).orElse(0L) + entries(DECISION).count();
         return new StoredHistory(
-                file,
+                path,
                 GroupRecord.decode(header.getGroup()),
                 new Digest(header.getHistory()),
-                new StoredHistory.Extent(checkpoint, last, 0, decisions),
-                () -> contents);
+                checkpoint.stream().toList(),
+                this::state,
+                () -> entries(DECISION)
+                        .map(BackupFile::decision)
+                        .filter(Optional::isPresent)
+                        .map(Optional::get)
+                        .iterator(),
+                header.getHeadsList(),
+                last,
+                last);
     }
 
-    private static ByteString only(List<FilePage> entries) {
-        checkArgument(entries.size() == 1, "an entry is missing or repeated");
-        return entries.get(0).bytes();
+    /** Lists the pages only after a first pass has shown that they are those of the checkpoint. */
+    private Optional<StateImage> state(Certificate checkpoint) {
+        ByteString summary = first(SUMMARY);
+        Iterable<Page> pages = () -> entries(PAGE).map(Page::from).iterator();
+        return StoredGroup.digestOf(summary, pages).equals(checkpoint.digest())
+                ? Optional.of(new StateImage(summary, ImmutableList.copyOf(pages)))
+                : Optional.empty();
+    }
+
+    private static Optional<StoredHistory.Decision> decision(FilePage entry) {
+        return decided(entry.bytes())
+                .map(found -> new StoredHistory.Decision(
+                        found.certificate(),
+                        found.batch().digest(),
+                        () -> decided(entry.bytes()).orElseThrow()));
+    }
+
+    /** The payload of the first entry of a kind; empty if there is none. */
+    private ByteString first(byte kind) {
+        return entries(kind).findFirst().map(FilePage::bytes).orElse(ByteString.EMPTY);
+    }
+
+    /** Reads one entry at a time. */
+    private Stream<FilePage> entries(byte kind) {
+        return Stream.iterate((long) MAGIC.length, at -> at < end, at -> at + FRAMING_BYTES + length(at))
+                .filter(at -> bytes(at, 1)[0] == kind)
+                .map(at -> new FilePage(
+                        path, channel, at + FRAMING_BYTES, length(at), Digest.of(bytes(at + FRAMING_BYTES, length(at)))));
+    }
+
+    private int length(long entry) {
+        ByteBuffer framing = ByteBuffer.wrap(bytes(entry, FRAMING_BYTES));
+        byte kind = framing.get();
+        int length = framing.getInt();
+        int max = kind == DECISION || kind == PAGE ? ENTRY_BYTES_MAX : SINGLE_ENTRY_BYTES_MAX;
+        checkArgument(length >= 0 && length <= max && entry + FRAMING_BYTES + length <= end, "a length is wrong");
+        return length;
+    }
+
+    private byte[] bytes(long position, int length) {
+        return new FilePage(path, channel, position, length, Digest.ZERO).unverified(0, length);
     }
 
     /** Empty if the bytes are no DECIDED message. */
     static Optional<Message.Decided> decided(ByteString bytes) {
-        return MessageCodec.decode(bytes)
-                .filter(Message.Decided.class::isInstance)
-                .map(Message.Decided.class::cast);
+        try {
+            return MessageCodec.decode(BoundedProtoParser.bounded(OrderMessage.getDefaultInstance(), bytes, FIELDS_MAX))
+                    .filter(Message.Decided.class::isInstance)
+                    .map(Message.Decided.class::cast);
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -37,7 +37,7 @@ public final class Successor {
         this.group = group;
         long sequence = firstSequence(old.sequence(), group.rules());
         state = old.handOver(group.genesis(), GroupRecord.executionLimits(group.rules()), sequence, clockMicros);
-        digest = StoredGroup.digestOf(state);
+        digest = StoredGroup.digestOf(state.summary(), state.pages());
         signers = Membership.first(group.chain(), Ed25519.fastest());
         slot = signers.slot(0, sequence);
     }

@@ -39,6 +39,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.StateImage;
 
 /**
  * The second verdict of an audit: what a release makes of a {@link CertifiedHistory}, from the bootstrap or from a
@@ -147,9 +148,10 @@ public final class HistoryReplay {
         if (later.signedAnswersUntil() > state.sequence()) {
             Certificate signed = later.newest().checkpoint().orElseThrow().certificate();
             run(later.between(state.sequence() + 1, signed.sequence()), Optional.of(state), List.of(), nobody);
-            snapshot = Optional.of(new RecoveryResult.Snapshot(signed, state.snapshot()));
+            StateImage image = state.snapshot();
+            snapshot = Optional.of(new RecoveryResult.Snapshot(signed, image));
             decisions.clear();
-            if (!StoredGroup.digestOf(snapshot.get().state()).equals(signed.digest())) {
+            if (!StoredGroup.digestOf(image.summary(), image.pages()).equals(signed.digest())) {
                 throw new DiffersException("the given services do not reach the signed state" + USE_THE_RELEASE);
             }
         }

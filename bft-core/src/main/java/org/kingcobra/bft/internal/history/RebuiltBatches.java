@@ -29,12 +29,12 @@ public final class RebuiltBatches {
                 HistoryFolder.in(replica.resolve(FOLDER), old.group().genesis().groupId(), old.historyId());
         ArrayDeque<StoredGroup.Replayed> rest = new ArrayDeque<>(old.replayed());
         while (!rest.isEmpty()) {
-            long first = rest.element().decided().certificate().sequence();
+            long first = rest.element().decided().get().certificate().sequence();
             ChainPoint start = new ChainPoint(first - 1, rest.element().previousHead());
             BatchRange range = new BatchRange(start, new ArrayList<>(), Optional.empty(), false);
             for (long bytes = 0; !rest.isEmpty() && bytes <= FILE_BYTES; ) {
                 StoredGroup.Replayed each = rest.remove();
-                Batch batch = each.decided().batch();
+                Batch batch = each.decided().get().batch();
                 ChainPoint after = range.end().next(batch, each.root(), each.leafCount());
                 range.steps().add(new BatchRange.Step(batch, each.root(), each.leafCount(), Optional.empty(), after));
                 bytes += batch.bytes();

@@ -195,7 +195,7 @@ public final class PartyRecovery implements Backups.Rebuilt {
         String party = consent.party();
         checkArgument(
                 consent.sequence() == succession.sequence(),
-                "%s has consented to batch %s, and your longest backup ends with batch %s: leave its consent out."
+                "%s has consented to batch %s, and your backups end with batch %s: leave its consent out."
                         + " Only if too few parties have signed your batch, exchange all backups and consent again",
                 party,
                 consent.sequence(),

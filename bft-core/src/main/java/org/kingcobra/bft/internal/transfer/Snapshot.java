@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.transfer;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,22 @@ public record Snapshot(Certificate checkpoint, StateImage state, List<Page> inde
             digests.add(page.digest());
         }
         return new Manifest(state.summary(), state.pages().size(), digests);
+    }
+
+    /** The digest of a state's manifest, in memory that does not grow with the number of pages. They may be a forger's. */
+    public static Digest digestOf(ByteString summary, Iterable<Page> pages, int chunkBytes) {
+        List<Digest> index = new ArrayList<>();
+        List<Digest> last = List.of();
+        int count = 0;
+        for (List<Page> some :
+                Iterables.limit(Iterables.partition(pages, fanOut(chunkBytes)), Manifest.DIGESTS_MAX + 1)) {
+            last = Lists.transform(some, Page::digest);
+            Digest.Hasher chunk = Digest.hasher();
+            last.forEach(chunk::add);
+            index.add(chunk.digest());
+            count += some.size();
+        }
+        return new Manifest(summary, count, index.size() > 1 ? index : last).digest();
     }
 
     public Manifest manifest() {

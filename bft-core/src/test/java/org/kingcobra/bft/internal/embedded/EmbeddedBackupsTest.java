@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 
+import com.google.common.collect.Lists;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.Resources;
 import com.google.common.primitives.Bytes;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +37,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.testing.FileTrees;
 import org.kingcobra.testing.ShareOfTries;
 
@@ -119,12 +122,34 @@ class EmbeddedBackupsTest {
     }
 
     @Test
-    void aForgedBatchIsRefusedAlthoughTheChecksumFits() throws Exception {
+    void aRecoveryEndsBeforeAForgedBatchAlthoughTheChecksumFits() throws Exception {
         backUp(1, 5);
         forge("line 3");
-        assertTrue(String.valueOf(assertThrows(IOException.class, () -> recover(Chronicle.MOUNT))
-                        .getMessage())
-                .contains("the backup was altered"));
+
+        StoredGroup.Restored state = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
+
+        assertEquals(
+                List.of("line 0", "line 1", "line 2"),
+                state.executor().service(Chronicle.class).lines());
+        assertTrue(state.warnings().toString().contains(file + " knows of batches up to"), state.warnings()::toString);
+    }
+
+    @Test
+    void backupsWithGapsCompleteEachOtherInAnyOrder() throws Exception {
+        backUp(1, 6);
+        StoredGroup.Restored real = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
+        List<Path> halves = List.of(folder.resolve("even"), folder.resolve("odd"));
+        for (Path half : halves) {
+            var decisions = Lists.reverse(real.contents().decisions()).stream()
+                    .filter(each -> each.certificate().sequence() % 2 == halves.indexOf(half))
+                    .toList();
+            BackupFile.write(half, real.group(), real, new BackupFile.Contents(Optional.empty(), decisions, List.of()));
+        }
+
+        StoredGroup.Restored both =
+                new StoredGroup(halves, Optional.empty(), Optional.empty()).restore(List.of(Chronicle.MOUNT));
+
+        assertEquals(real.executor().chainHead(), both.executor().chainHead());
     }
 
     /** Every release must recover this sample, so it is never renewed after the first one. */
@@ -178,7 +203,7 @@ class EmbeddedBackupsTest {
         BackupFile.write(withoutHeads, real.group(), real, contents);
 
         StoredGroup both = new StoredGroup(List.of(file, withoutHeads), Optional.empty(), Optional.empty());
-        assertEquals(List.of(), both.restore(List.of(answering("a"))).warnings());
+        assertEquals(Set.of(), both.restore(List.of(answering("a"))).warnings());
         StoredGroup.Restored wrong = both.restore(List.of(answering("b")));
         assertEquals(withoutHeads, wrong.source());
         assertTrue(wrong.warnings().toString().contains("answered differently"), wrong.warnings()::toString);
@@ -225,7 +250,7 @@ class EmbeddedBackupsTest {
     }
 
     @Test
-    void theBatchesOfOneBranchNeverRunOnTheCheckpointOfAnother() throws Exception {
+    void aForkStopsTheRecoveryWhichNamesBothSources() throws Exception {
         Path first = folder.resolve("first");
         Path second = folder.resolve("second");
         appendAndStop(first, "before the fork", group -> group.crash(0));
@@ -234,14 +259,39 @@ class EmbeddedBackupsTest {
         appendAndStop(second, "before a different checkpoint", group -> {});
         appendAndStop(second, "after it", group -> group.crash(0));
         deleteSnapshots(second);
+        assertFork(first.resolve("replica-0"), second.resolve("replica-0"));
+
+        // A decision does not name its predecessor. Without the decisions of one branch, only the notes show the fork.
         StoredGroup.Restored shorter = new StoredGroup(first).restoreCertified(List.of(Chronicle.MOUNT));
         BackupFile.write(file, shorter.group(), shorter, shorter.contents());
-
         StoredGroup.Restored both = new StoredGroup(List.of(file, second), Optional.empty(), Optional.empty())
                 .restore(List.of(Chronicle.MOUNT));
+        assertTrue(both.warnings().toString().contains("the history has forked"), both.warnings()::toString);
+    }
 
-        assertEquals(shorter.executor().chainHead(), both.executor().chainHead());
-        assertTrue(both.warnings().toString().contains("does not continue the checkpoint in " + file));
+    @Test
+    void twoStatesOfOneBatchStopTheRecovery() throws Exception {
+        Path first = folder.resolve("first");
+        appendAndStop(first, "before the fork", group -> group.crash(0));
+        FileTrees.copy(first, folder.resolve("second"));
+        for (String branch : List.of("first", "second")) {
+            appendAndStop(folder.resolve(branch), branch, group -> {});
+            StoredGroup.Restored state =
+                    new StoredGroup(folder.resolve(branch)).restoreCertified(List.of(Chronicle.MOUNT));
+            BackupFile.write(folder.resolve(branch + ".backup"), state.group(), state, state.contents());
+        }
+
+        assertFork(folder.resolve("first.backup"), folder.resolve("second.backup"));
+    }
+
+    private static void assertFork(Path one, Path other) {
+        Exception fork = assertThrows(
+                MalformedStateException.class,
+                () -> new StoredGroup(List.of(one, other), Optional.empty(), Optional.empty())
+                        .restore(List.of(Chronicle.MOUNT)));
+        assertTrue(
+                String.valueOf(fork.getMessage()).contains(one + " and " + other + " contradict each other"),
+                fork::toString);
     }
 
     private static void appendAndStop(Path data, String line, Consumer<ReplicaGroup> beforeStop) {

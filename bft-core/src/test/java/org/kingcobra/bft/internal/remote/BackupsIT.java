@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -184,7 +185,7 @@ class BackupsIT {
                 last + 1, recover(forged, "alone", ChronicleGroup.AUTHORITY).sequence());
         Backups.Recovery both = rehearse(forged, real);
         assertEquals(real, both.source());
-        assertTrue(both.warnings().toString().contains("no quorum has signed batch"), both::toString);
+        assertTrue(both.warnings().toString().contains(forged + " knows of batches up to"), both::toString);
 
         Path branch = continued(early, last, Batch.of(List.of(ByteString.copyFromUtf8("other"))));
         assertRefused("contradict each other", () -> rehearse(forged, branch));
@@ -203,7 +204,7 @@ class BackupsIT {
         }
         var contents = new BackupFile.Contents(Optional.empty(), decisions, List.of());
         var state = new StoredGroup.Restored(
-                old.executor(), backup, old.group(), Digest.of(new byte[1]), 0, contents, List.of(), List.of());
+                old.executor(), backup, old.group(), Digest.of(new byte[1]), contents, List.of(), Set.of());
         Path file = folder.resolve("relabeled");
         BackupFile.write(file, old.group(), state, contents);
         return file;

@@ -43,7 +43,7 @@ import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 
 /**
  * Checks {@code true-records} for backups and replicas' folders: they give a true state with every answered command,
- * and an altered one is refused.
+ * and an altered one gives no false state.
  */
 final class BackupChecks {
     private static final int ALTERATIONS = 2;
@@ -140,8 +140,7 @@ final class BackupChecks {
         requireRefused(group.forger.flipped(bytes), group.historyId(), "a damaged backup");
         requireRefused(bytes, Digest.of(bytes), "a backup of another history");
         for (int i = 0; i < ALTERATIONS; i++) {
-            requireRefused(
-                    group.forger.alteredBackup(bytes, backup.sequence()), group.historyId(), "an altered backup");
+            checkAltered(group.forger.alteredBackup(bytes, backup.sequence()), backup.sequence());
         }
         return file;
     }
@@ -205,14 +204,31 @@ final class BackupChecks {
     }
 
     private void requireRefused(ByteString backup, Digest historyId, String what) throws IOException {
+        InvariantViolationException.unless(restore(backup, historyId).isEmpty(), TRUE_RECORDS, "%s is accepted", what);
+    }
+
+    /** An altered backup may still give true batches, but never a further one, and never without a warning. */
+    private void checkAltered(ByteString backup, long last) throws IOException {
+        Optional<StoredGroup.Restored> restored = restore(backup, group.historyId());
+        if (restored.isPresent()) {
+            InvariantViolationException.unless(
+                    restored.get().executor().sequence() <= last
+                            && !restored.get().warnings().isEmpty(),
+                    TRUE_RECORDS,
+                    "an altered backup is accepted");
+            group.oracle.checkState(restored.get().executor(), TRUE_RECORDS, "an altered backup");
+        }
+    }
+
+    private Optional<StoredGroup.Restored> restore(ByteString backup, Digest historyId) throws IOException {
         Path file = Files.write(group.newPath(), backup.toByteArray());
         try {
-            new StoredGroup(List.of(file), Optional.of(GroupRecord.of(group.config())), Optional.of(historyId))
-                    .restore(mounts);
+            return Optional.of(
+                    new StoredGroup(List.of(file), Optional.of(GroupRecord.of(group.config())), Optional.of(historyId))
+                            .restore(mounts));
         } catch (IOException | MalformedStateException e) {
-            return;
+            return Optional.empty();
         }
-        throw new InvariantViolationException(TRUE_RECORDS, what + " is accepted");
     }
 
     private void checkSource(Path source, long sequence) throws IOException, MalformedStateException {
@@ -312,7 +328,7 @@ final class BackupChecks {
                     TRUE_RECORDS,
                     "the folders of two groups pass for history "
                             + new StoredGroup(lostFolders).restore(mounts).historyId());
-        } catch (MalformedStateException e) {
+        } catch (IOException e) {
             InvariantViolationException.unless(
                     String.valueOf(e.getMessage()).contains("several histories"), TRUE_RECORDS, "%s", e);
         }

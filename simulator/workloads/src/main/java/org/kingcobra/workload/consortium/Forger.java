@@ -1,5 +1,6 @@
 package org.kingcobra.workload.consortium;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
@@ -427,6 +428,42 @@ final class Forger {
                 BackupHeaderProto.parseFrom(entries.get(HEADER).get(0));
         entries.get(HEADER).set(0, header.toBuilder().clearHeads().build().toByteString());
         return withEntries(file, entries);
+    }
+
+    /**
+     * Two backups that hold the true pieces of this one only together. Each has some decisions, in any order, repeated and among
+     * false ones. Only the second has the checkpoint's true state, and only the first has heads.
+     */
+    List<ByteString> scatteredBackups(ByteString file, long last) throws InvalidProtocolBufferException {
+        List<ListMultimap<Byte, ByteString>> parts = List.of(entriesOf(file), entriesOf(cutBackup(file)));
+        List<ByteString> real = parts.get(0).removeAll(DECISION);
+        parts.get(0).put(PAGE, ByteString.EMPTY);
+        for (int i = 0; i < real.size(); i++) {
+            List<ByteString> decisions = random.pick(parts).get(DECISION);
+            decisions.add(random.below(decisions.size() + 1), real.get(i));
+            if (random.below(8) == 0) {
+                decisions.addAll(0, List.of(decision(last - real.size() + 1 + i), flipped(real.get(i))));
+                decisions.add(real.get(i));
+            }
+        }
+        return List.of(withEntries(file, parts.get(0)), withEntries(file, parts.get(1)));
+    }
+
+    /** A backup in which a quorum has decided another last batch; empty if it has no batch of the current voters. */
+    Optional<ByteString> forkedBackup(ByteString file) {
+        ListMultimap<Byte, ByteString> entries = entriesOf(file);
+        List<ByteString> decisions = entries.get(DECISION);
+        Batch other = Batch.of(List.of(ByteString.copyFromUtf8("the other branch")));
+        return MessageCodec.decode(Iterables.getLast(decisions, ByteString.EMPTY))
+                .map(last -> ((Message.Decided) last).certificate())
+                .filter(last -> last.slot().membership() == membership().id())
+                .map(last -> {
+                    Certificate rival = byQuorum(SignedKind.ACCEPT, last.sequence(), other.digest());
+                    decisions.set(
+                            decisions.size() - 1,
+                            MessageCodec.encode(new Message.Decided(rival, other), FormatVersion.NEWEST));
+                    return withEntries(file, entries);
+                });
     }
 
     private static ByteString firstLine(ByteString file) {

@@ -82,6 +82,7 @@ final class Recoveries {
             tryForgedCard(lost, honest);
         }
         Consortium parties = lost.cards.signAll(business.partyKeys, lost.agreedTime());
+        tryFork(lost, honest.get(0), parties);
         Backups.Rebuilt rebuilt = rebuildAmongForgeries(lost, honest, cut, parties, rules);
         InvariantViolationException.unless(
                 later.isEmpty()
@@ -98,7 +99,10 @@ final class Recoveries {
         return successor;
     }
 
-    /** Further backups must change nothing: the new group's id covers all that a recovery takes from the longest, which is first. */
+    /**
+     * Further backups must change nothing: the new group's id covers all that a recovery takes from the longest, which is first.
+     * Nor may it matter how the certified pieces of that backup are spread over files.
+     */
     private static Backups.Rebuilt rebuildAmongForgeries(
             GroupDriver lost, List<Path> honest, List<Path> cut, Consortium parties, GroupConfig.Rules rules)
             throws IOException {
@@ -106,11 +110,16 @@ final class Recoveries {
                 rebuild(lost, honest.subList(0, 1), parties, rules).recovery();
         ByteString real = ByteString.copyFrom(Files.readAllBytes(honest.get(0)));
         List<Path> all = new ArrayList<>(honest);
+        List<ByteString> forgeries = new ArrayList<>(List.of(lost.forger.flipped(real)));
+        if (lost.random.below(2) == 0) {
+            all.remove(0);
+            forgeries.addAll(lost.forger.scatteredBackups(real, alone.sequence()));
+        } else {
+            forgeries.add(lost.forger.alteredBackup(real, alone.sequence()));
+            forgeries.add(lost.forger.misleadingBackup(real));
+        }
         all.addAll(lost.random.below(all.size() + 1), cut);
-        for (ByteString forged : List.of(
-                lost.forger.flipped(real),
-                lost.forger.alteredBackup(real, alone.sequence()),
-                lost.forger.misleadingBackup(real))) {
+        for (ByteString forged : forgeries) {
             all.add(lost.random.below(all.size() + 1), Files.write(lost.newPath(), forged.toByteArray()));
         }
         try {
@@ -126,6 +135,26 @@ final class Recoveries {
             throw new InvariantViolationException(
                     TRUE_RECORDS, "a further backup prevents a recovery: " + e.getMessage());
         }
+    }
+
+    /** Only more than f faulty replicas can fork a backup. The recovery must then stop, and name both files. */
+    private static void tryFork(GroupDriver lost, Path honest, Consortium parties) throws IOException {
+        Optional<ByteString> fork = lost.forger.forkedBackup(ByteString.copyFrom(Files.readAllBytes(honest)));
+        if (fork.isEmpty()) {
+            return;
+        }
+        List<Path> both = new ArrayList<>(List.of(honest));
+        both.add(lost.random.below(2), Files.write(lost.newPath(), fork.get().toByteArray()));
+        try {
+            rebuild(lost, both, parties, lost.initialConfig().rules());
+        } catch (IOException e) {
+            InvariantViolationException.unless(
+                    String.valueOf(e.getMessage()).contains(both.get(0) + " and " + both.get(1) + " contradict"),
+                    TRUE_RECORDS,
+                    "a recovery does not name the two backups of a fork");
+            return;
+        }
+        throw new InvariantViolationException(TRUE_RECORDS, "a recovery chooses a branch of a fork");
     }
 
     private static Backups.Rebuilt rebuild(
