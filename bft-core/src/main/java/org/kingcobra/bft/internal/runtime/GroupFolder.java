@@ -4,10 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Joiner;
-import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -16,14 +14,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
@@ -43,23 +39,20 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.replica.Boot;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * The folder from which an embedded group restarts. {@code genesis} holds the nonce, and the public keys of the replicas and of the first authority.
+ * The folder from which an embedded group restarts. {@code genesis} holds its genesis and rules, as a {@link GroupRecord}.
  * {@code replica-N.p12} holds a private key, and {@code replica-N} is a replica's own folder.
  *
  * <p>{@code genesis} is written last. If it is missing, no replica has ever started, and the folder is set up again.
  */
 public record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     private static final String GENESIS = "genesis";
-    private static final String RULES = "rules";
-    private static final String AUTHORITY_PREFIX = "authority ";
-    private static final String PARTIES_PREFIX = "parties ";
 
     /** File permissions protect the keys, because the group must start without a prompt for a password. */
     private static final char[] PASSWORD = "kingcobra".toCharArray();
@@ -111,13 +104,13 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
             if (!files.files().contains(GENESIS)) {
                 setUp(folder, files, ifNew, identitiesIfNew, options);
             }
-            Genesis genesis = decode(folder, files.read(GENESIS));
+            Genesis genesis = read(folder).genesis();
             if (!genesis.size().equals(ifNew.size())) {
                 throw new GroupStartException(
                         "cannot start " + ifNew.size().n() + " replicas in " + folder + ", which contains " + genesis
                                 + ": use the original number of replicas, or choose another folder");
             }
-            if (!ifNew.authorityKeys().isEmpty() && !authorityLine(ifNew).equals(authorityLine(genesis))) {
+            if (!ifNew.authorityKeys().isEmpty() && !authorityOf(ifNew).equals(authorityOf(genesis))) {
                 throw new GroupStartException("the group in " + folder + " was created " + describeAuthority(genesis));
             }
             return new GroupFolder(folder, genesis, keys(folder, genesis));
@@ -176,13 +169,11 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         return outdated;
     }
 
-    /** The record of the embedded group whose folder this is or lies in, if its files {@code genesis} and {@code rules} are intact. */
+    /** The record of the embedded group whose folder this is or lies in, if its file {@code genesis} is intact. */
     public static Optional<GroupRecord> enclosingRecord(Path path) {
-        Path folder = Files.exists(path.resolve(GENESIS)) ? path : path.resolve("..");
         try {
-            Genesis genesis = readGenesis(folder);
-            return Optional.of(new GroupRecord(genesis, readRules(folder)));
-        } catch (IOException | GroupStartException e) {
+            return Optional.of(read(Files.exists(path.resolve(GENESIS)) ? path : path.resolve("..")));
+        } catch (GroupStartException e) {
             return Optional.empty(); // Each replica's folder has a record of its own.
         }
     }
@@ -192,7 +183,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
      * the rules of another heap would lose acknowledged commands.
      */
     static GroupConfig.Rules rules(Path folder, EngineSettings settings) {
-        GroupConfig.Rules rules = readRules(folder);
+        GroupConfig.Rules rules = read(folder).rules();
         EngineSettings first = settings.withBatchEnvelopesMax(rules.batchEnvelopesMax())
                 .withEnvelopeBytesMax(rules.envelopeBytesMax());
         if (!first.equals(settings)) {
@@ -202,47 +193,17 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         return rules;
     }
 
-    private static GroupConfig.Rules readRules(Path folder) {
-        Path file = folder.resolve(RULES);
+    private static GroupRecord read(Path folder) {
+        Path file = folder.resolve(GENESIS);
         try {
-            String text = Files.readString(file);
-            Map<String, String> values = Splitter.on('\n')
-                    .omitEmptyStrings()
-                    .withKeyValueSeparator(' ')
-                    .split(text);
-            ToIntFunction<String> number = name -> Integer.parseInt(values.getOrDefault(name, ""));
-            GroupConfig.Rules rules = new GroupConfig.Rules(
-                    number.applyAsInt("window"),
-                    number.applyAsInt("checkpointInterval"),
-                    number.applyAsInt("clientsMax"),
-                    number.applyAsInt("rememberedBytesMax"),
-                    number.applyAsInt("pageBytes"),
-                    number.applyAsInt("batchEnvelopesMax"),
-                    number.applyAsInt("envelopeBytesMax"),
-                    number.applyAsInt("storedMebibytesMax"));
-            checkArgument(text.equals(rulesText(rules)), "its digest differs");
-
-            return rules;
-        } catch (IOException | IllegalArgumentException e) {
+            return GroupRecord.fromFile(ByteString.copyFrom(Files.readAllBytes(file)))
+                    .orElseThrow(() -> new IOException("it is damaged"));
+        } catch (IOException e) {
             throw new GroupStartException(
-                    "cannot read the group's rules in " + file
-                            + ": restore the file, or create a new group with Backups.recover",
+                    "cannot read the genesis file " + file + " (" + e.getMessage()
+                            + "): restore the file, or create a new group with Backups.recover",
                     e);
         }
-    }
-
-    private static String rulesText(GroupConfig.Rules rules) {
-        String text = String.join(
-                "\n",
-                "window " + rules.window(),
-                "checkpointInterval " + rules.checkpointInterval(),
-                "clientsMax " + rules.clientsMax(),
-                "rememberedBytesMax " + rules.rememberedBytesMax(),
-                "pageBytes " + rules.pageBytes(),
-                "batchEnvelopesMax " + rules.batchEnvelopesMax(),
-                "envelopeBytesMax " + rules.envelopeBytesMax(),
-                "storedMebibytesMax " + rules.storedMebibytesMax());
-        return text + "\ndigest " + Digest.of(ByteString.copyFromUtf8(text)) + "\n";
     }
 
     private static List<Identity> keys(Path folder, Genesis genesis) throws KeyFileException {
@@ -274,29 +235,27 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
                 write(folder, own, () -> FirstBoot.init(own));
             }
         }
-        describe(folder, files, genesis, ReplicaSetup.rulesForThisHeap(options, identities.size()), identities);
+        GroupConfig.Rules rules = ReplicaSetup.rulesForThisHeap(options, identities.size());
+        describe(folder, files, new GroupRecord(genesis, rules), identities);
     }
 
     /** Makes a group of a folder whose replicas' folders are written already. */
     public static void describe(Path folder, GroupRecord group, List<Identity> identities) throws IOException {
         try (FileStorage files = FileStorage.open(folder)) {
-            describe(folder, files, group.genesis(), group.rules(), identities);
+            describe(folder, files, group, identities);
         } catch (KeyFileException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private static void describe(
-            Path folder, FileStorage files, Genesis genesis, GroupConfig.Rules rules, List<Identity> identities)
+    private static void describe(Path folder, FileStorage files, GroupRecord group, List<Identity> identities)
             throws IOException, KeyFileException {
         for (int replicaId = 0; replicaId < identities.size(); replicaId++) {
             Path key = key(folder, replicaId);
             Files.deleteIfExists(key); // An interrupted set-up may have left it.
             KeyFiles.write(key, identities.get(replicaId), PASSWORD);
         }
-        files.delete(RULES);
-        write(folder, files, () -> files.append(RULES, ByteString.copyFromUtf8(rulesText(rules))));
-        write(folder, files, () -> files.append(GENESIS, encode(genesis)));
+        write(folder, files, () -> files.append(GENESIS, group.toFile()));
     }
 
     public static boolean hasLog(Path replica) throws IOException {
@@ -325,38 +284,8 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         }
     }
 
-    /**
-     * One line each for the nonce, every replica's key, the authority if there is one, and the group id. The id shows whether the file is complete.
-     */
-    private static ByteString encode(Genesis genesis) {
-        StringBuilder lines = new StringBuilder(hex(genesis.nonce()));
-        genesis.replicas().forEach(replica -> lines.append(hex(replica.key())));
-        lines.append(authorityLine(genesis));
-        return ByteString.copyFromUtf8(
-                lines.append(hex(genesis.groupId().bytes())).toString());
-    }
-
-    /** It is empty, {@code authority KEY}, or {@code parties THRESHOLD NAME=KEY ...}. */
-    private static String authorityLine(Genesis genesis) {
-        if (genesis.charter().parties().isEmpty()) {
-            return genesis.authorityKeys().isEmpty()
-                    ? ""
-                    : AUTHORITY_PREFIX + hex(genesis.authorityKeys().get(0).key());
-        }
-        StringBuilder line = new StringBuilder(PARTIES_PREFIX).append(genesis.authorityThreshold());
-        genesis.charter().parties().forEach((key, name) -> line.append(" " + name + "=" + key.toHex()));
-        return line + "\n";
-    }
-
-    private static Authority parseAuthority(String line) {
-        List<String> words = Splitter.on(' ').limit(3).splitToList(line);
-        if (line.startsWith(AUTHORITY_PREFIX)) {
-            return Authority.of(new ClientId(ByteString.fromHex(words.get(1))));
-        }
-        Map<String, String> keys = Splitter.on(' ').withKeyValueSeparator('=').split(words.get(2));
-        return Authority.ofParties(
-                Maps.transformValues(keys, key -> new ClientId(ByteString.fromHex(key))),
-                Integer.parseInt(words.get(1)));
+    private static Optional<Authority> authorityOf(Genesis genesis) {
+        return ConfigurationChain.of(genesis).newest().authority();
     }
 
     private static String describeAuthority(Genesis genesis) {
@@ -368,42 +297,6 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
                         + ". Pass that key to withAuthority, or none. GroupAuthority.transferTo rotates it"
                 : "with the parties " + genesis.charter().parties() + " and the threshold "
                         + genesis.authorityThreshold() + ". Specify those, or choose another folder";
-    }
-
-    private static String hex(ByteString bytes) {
-        return HexFormat.of().formatHex(bytes.toByteArray()) + "\n";
-    }
-
-    private static Genesis readGenesis(Path folder) throws IOException {
-        return decode(folder, ByteString.copyFrom(Files.readAllBytes(folder.resolve(GENESIS))));
-    }
-
-    private static Genesis decode(Path folder, ByteString content) {
-        List<String> lines = content.toStringUtf8().lines().toList();
-        try {
-            Optional<Authority> authority = lines.stream()
-                    .filter(line -> line.contains(" "))
-                    .map(GroupFolder::parseAuthority)
-                    .findFirst();
-            List<ByteString> values = lines.stream()
-                    .filter(line -> !line.contains(" "))
-                    .map(line -> ByteString.copyFrom(HexFormat.of().parseHex(line)))
-                    .toList();
-            Genesis genesis = newGenesis(
-                    values.get(0),
-                    values.subList(1, values.size() - 1).stream()
-                            .map(ClientId::new)
-                            .toList(),
-                    values.size() - 2,
-                    authority);
-            if (genesis.groupId().bytes().equals(values.get(values.size() - 1))) {
-                return genesis;
-            }
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            // This is reported as an incomplete genesis below.
-        }
-        throw new GroupStartException("the genesis file " + folder.resolve(GENESIS)
-                + " is invalid: restore the file, or choose another folder");
     }
 
     /** Writes a file atomically, and returns when it is on disk. */

@@ -29,6 +29,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.contract.ContractSupport;
 import org.kingcobra.bft.internal.remote.ChronicleGroup;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
@@ -141,8 +142,9 @@ class GroupInFolderTest {
                         .withEnvelopeBytesMax(1 << 20));
         assertThrows(GroupStartException.class, () -> new ContractGroup(1, other));
 
-        Path rules = folder.resolve("rules");
-        Files.writeString(rules, Files.readString(rules).replace("clientsMax ", "clientsMax 1"));
+        byte[] record = Files.readAllBytes(folder.resolve("genesis"));
+        record[record.length - Digest.BYTES - 1] ^= 1; // The rules come last before the checksum.
+        Files.write(folder.resolve("genesis"), record);
         assertThrows(GroupStartException.class, this::startOne);
     }
 
