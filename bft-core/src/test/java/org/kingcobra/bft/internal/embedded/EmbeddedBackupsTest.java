@@ -113,12 +113,16 @@ class EmbeddedBackupsTest {
 
     @Test
     void aForgedPageIsRefusedAlthoughTheChecksumFits() throws Exception {
-        backUp(1, 300);
+        Path old = folder.resolve("old");
+        appendAndStop(old, "line 17", group -> {}); // A clean stop takes a checkpoint, so the line is in a page.
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), Chronicle.MOUNT)) {
+            Backups.take(group, file);
+        }
         forge("line 17");
 
         assertTrue(String.valueOf(assertThrows(IOException.class, () -> recover(Chronicle.MOUNT))
                         .getMessage())
-                .contains("no quorum has signed"));
+                .contains("no quorum has signed the snapshot"));
     }
 
     @Test

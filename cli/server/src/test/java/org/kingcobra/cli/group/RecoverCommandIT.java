@@ -99,7 +99,7 @@ class RecoverCommandIT {
     }
 
     @Test
-    void theLongestSourceIsUsedAndAnUnsignedSnapshotChangesNothing() throws Exception {
+    void allSourcesAreUsedAndAnUnsignedSnapshotChangesNothing() throws Exception {
         GroupConfig old;
         Digest history;
         try (LoopbackGroup group = startOld()) {
@@ -124,7 +124,7 @@ class RecoverCommandIT {
             GroupFolder.write(quarantined, files, () -> Storage.Outcome.WRITTEN);
         }
         String config = " --config ~/old/group.yaml";
-        expect(0, "backup --from ~/old/replica-0 --out ~/own" + config, "no quorum has signed the snapshot");
+        expect(0, "backup --from ~/old/replica-0 --out ~/own" + config, "quarantine/9 is of a different group or history");
         expect(2, "recover --from ~/stale ~/typo --dir ~/new" + config, "typo is missing");
         expect(2, "recover --from ~/own --keys ~/old --dir ~/new", "--config");
         expect(2, "recover --from ~/own --as replica-0 --dir ~/new" + config, "needs the old group's authority");
