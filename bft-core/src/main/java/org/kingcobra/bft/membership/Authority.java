@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.model.Charter;
@@ -86,7 +87,9 @@ public record Authority(List<ClientId> keys, int threshold, SortedMap<ClientId, 
         return keys.stream().filter(signers::contains).count() >= threshold;
     }
 
-    AuthorityProto encode() {
+    /** The library's own form of this authority in a message. */
+    @API(status = API.Status.INTERNAL)
+    public AuthorityProto encode() {
         return AuthorityProto.newBuilder()
                 .addAllKeys(keys.stream().map(ClientId::key).toList())
                 .setThreshold(threshold)
@@ -94,7 +97,9 @@ public record Authority(List<ClientId> keys, int threshold, SortedMap<ClientId, 
                 .build();
     }
 
-    static Authority decode(AuthorityProto encoded) {
+    /** Reads the form of {@link #encode}, and checks it as the constructor does. */
+    @API(status = API.Status.INTERNAL)
+    public static Authority decode(AuthorityProto encoded) {
         // The keys are copied, because a slice would keep its envelope in memory.
         List<ClientId> keys = encoded.getKeysList().stream()
                 .map(key -> new ClientId(ByteString.copyFrom(key.asReadOnlyByteBuffer())))

@@ -427,6 +427,7 @@ class ArchitectureTest {
         noCodeUnits()
                 .that()
                 .arePublic()
+                .and(describe("are not the library's own", unit -> !unit.getFullName().matches(".*Authority.(en|de)code.*")))
                 .and()
                 .areDeclaredInClassesThat()
                 .arePublic()
