@@ -461,7 +461,7 @@ final class Forger {
                     Certificate rival = byQuorum(SignedKind.ACCEPT, last.sequence(), other.digest());
                     decisions.set(
                             decisions.size() - 1,
-                            MessageCodec.encode(new Message.Decided(rival, other), FormatVersion.NEWEST));
+                            MessageCodec.encode(new Message.Decided(rival, other)));
                     return withEntries(file, entries);
                 });
     }
