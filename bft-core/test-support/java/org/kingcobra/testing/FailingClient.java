@@ -3,8 +3,6 @@ package org.kingcobra.testing;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
@@ -26,16 +24,8 @@ public final class FailingClient extends ForwardingClient {
     /** Whether the next command is executed, but its answer is lost. */
     public boolean losesAnswer;
 
-    private boolean losesEvents;
-
     public FailingClient(ServiceHarness harness, Identity identity) {
         super(harness.client(identity));
-    }
-
-    /** Makes later subscriptions lose all events. */
-    public FailingClient losingEvents() {
-        losesEvents = true;
-        return this;
     }
 
     @Override
@@ -74,10 +64,5 @@ public final class FailingClient extends ForwardingClient {
     @Override
     public CompletableFuture<Reply> retry(OperationId operation) {
         return delegate.retry(operation);
-    }
-
-    @Override
-    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-        return losesEvents ? () -> {} : delegate.subscribe(topic, listener);
     }
 }

@@ -40,7 +40,7 @@ public record StubClient(ClientId id, Digest groupId, BiFunction<Integer, ByteSt
     }
 
     @Override
-    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
+    public <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
         throw new UnsupportedOperationException("a stub publishes nothing");
     }
 

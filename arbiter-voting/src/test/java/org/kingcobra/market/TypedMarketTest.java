@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.GroupStoppedException;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.market.MarketCommands.ListOpenRequests;
@@ -51,17 +51,17 @@ class TypedMarketTest {
     private static final Forecast HOT = new Forecast("Chennai", 31);
 
     private final MarketBench bench = MarketBench.empty();
-    private final List<Runnable> polls = new ArrayList<>();
+    private final List<Runnable> retries = new ArrayList<>();
     private final TypedMarket seller = market(bench.harness.client(SALLY));
     private final TypedMarket buyer = market(bench.harness.client(BELLA));
 
     private TypedMarket market(Client client) {
-        return new TypedMarket(client, polls::add);
+        return new TypedMarket(client, retries::add);
     }
 
-    private void poll() {
-        List<Runnable> due = List.copyOf(polls);
-        polls.clear();
+    private void retry() {
+        List<Runnable> due = List.copyOf(retries);
+        retries.clear();
         due.forEach(Runnable::run);
     }
 
@@ -186,19 +186,25 @@ class TypedMarketTest {
     }
 
     @Test
-    void pollsMakeUpForLostEventsAndALostReplyAndThenEnd() {
-        FailingClient deafSeller = new FailingClient(bench.harness, SALLY).losingEvents();
-        Client.Subscription serving = serve(market(deafSeller), 30, city -> HOT);
-        var waiting =
-                market(new FailingClient(bench.harness, BELLA).losingEvents()).buy(WEATHER, CHENNAI, 30);
-        deafSeller.refusal = Optional.of(new GroupStoppedException("three replicas have stopped"));
-        poll();
+    void aSellerRepeatsALostReplyAndThenSetsNoTimer() {
+        FailingClient unlucky = new FailingClient(bench.harness, SALLY);
+        serve(market(unlucky), 30, city -> HOT);
+        unlucky.loss = Optional.of(new NotSentException("no quorum has answered"));
+        var waiting = buyer.buy(WEATHER, CHENNAI, 30);
         assertFalse(waiting.isDone());
-        poll();
+        retry();
         assertEquals(HOT, now(waiting).orThrow());
-        serving.close();
-        poll();
-        assertEquals(List.of(), polls);
+        assertEquals(List.of(), retries);
+    }
+
+    @Test
+    void aPurchaseFailsWhenItsClientCloses() {
+        offerOnly();
+        Client client = bench.harness.client(BELLA);
+        var waiting = market(client).buy(WEATHER, CHENNAI, 30);
+        assertFalse(waiting.isDone());
+        client.close();
+        assertTrue(waiting.isCompletedExceptionally());
     }
 
     /** The buyer's own clock is decades ahead of agreed time here. */

@@ -1,12 +1,9 @@
 package org.kingcobra.bft;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
@@ -198,77 +195,42 @@ public interface Client extends AutoCloseable {
     }
 
     /**
-     * Subscribes to future events of one type that services publish without a subject (a routing key, such as an
-     * account id). A slow or disconnected listener can miss events, in which case the client logs a warning. Use an
-     * {@code EventFollower} if you must process every event.
+     * Subscribes to future events of one type that a service publishes without a subject (a routing key, such as an
+     * account id). It otherwise behaves like {@link #on(Class, String, Consumer)}.
      *
      * @param <E> the type of the events
      * @param type the class of the events
-     * @param listener receives the events in order, on one thread at a time; may block
+     * @param listener receives each event once and in order, on one thread at a time; may block
      * @return a handle that ends the subscription when closed
      * @throws IllegalArgumentException if the type is an interface or cannot be serialized
-     * @throws RefusedException if the type is incompatible with the service's event type
+     * @throws RefusedException unless exactly one service publishes the type, with a compatible definition
+     * @throws ClientException if the group does not answer
      */
     default <E> Subscription on(Class<E> type, Consumer<? super E> listener) {
         return on(type, "", listener);
     }
 
     /**
-     * Subscribes to future events of one type about one subject, such as one account. The client logs a warning if the
-     * listener misses events.
+     * Subscribes to future events of one type about one subject, such as one account. This is the short form of an
+     * {@code EventFollower} that starts at the newest event, and it blocks until the group has reported that position.
      *
-     * <p>This method waits up to two seconds to compare the event type with the service's declaration. If the group
-     * does not respond in time, the client makes that check before the first event, and logs a mismatch.
-     *
-     * @param <E> the type of the events
-     * @param type the class of the events
-     * @param subject the subject under which the service publishes the events, or the empty string for events without
-     *     one
-     * @param listener receives the events in order, on one thread at a time; may block
-     * @return a handle that ends the subscription when closed
-     * @throws IllegalArgumentException if the type is an interface or cannot be serialized
-     * @throws RefusedException with {@link CoreStatus#TYPES_DIFFER} if the type is incompatible with the service's
-     *     event type
-     */
-    default <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
-        return on(type, subject, listener, GapListener::warn);
-    }
-
-    /**
-     * Subscribes like {@link #on(Class, Consumer)}, but reports missed events to a callback instead of the log.
-     *
-     * @param <E> the type of the events
-     * @param type the class of the events
-     * @param listener receives the events in order, on one thread at a time; may block
-     * @param onGap called at the point in the stream where events were missed, and never concurrently with the
-     *     listener. It may block, for example to reload a cache
-     * @return a handle that ends the subscription when closed
-     * @throws IllegalArgumentException if the type is an interface or cannot be serialized
-     * @throws RefusedException if the type is incompatible with the service's event type
-     */
-    default <E> Subscription on(Class<E> type, Consumer<? super E> listener, Consumer<EventGap> onGap) {
-        return on(type, "", listener, onGap);
-    }
-
-    /**
-     * Subscribes like {@link #on(Class, String, Consumer)}, but reports missed events to a callback instead of the log.
+     * <p>The client reads the events from the service's retained stream, and f+1 replicas agree on each. A slow or
+     * disconnected listener therefore catches up. If it falls behind by more than the service retains, the client logs a
+     * warning, calls {@link Subscription#onFailure} and continues with the oldest retained event. While the service's
+     * guard denies the subject, the client logs a warning and keeps trying.
      *
      * @param <E> the type of the events
      * @param type the class of the events
      * @param subject the subject under which the service publishes the events, or the empty string for events without
      *     one
-     * @param listener receives the events in order, on one thread at a time; may block
-     * @param onGap called at the point in the stream where events were missed, and never concurrently with the
-     *     listener. It may block, for example to reload a cache
+     * @param listener receives each event once and in order, on one thread at a time; may block
      * @return a handle that ends the subscription when closed
      * @throws IllegalArgumentException if the type is an interface or cannot be serialized
-     * @throws RefusedException if the type is incompatible with the service's event type
+     * @throws RefusedException unless exactly one service publishes the type, or with {@link CoreStatus#TYPES_DIFFER} if
+     *     that service defines it differently
+     * @throws ClientException if the group does not answer
      */
-    default <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener, Consumer<EventGap> onGap) {
-        checkArgument(!type.isInterface(), "expected the class of an event, got the interface %s", type.getName());
-        return subscribe(
-                NamedRequest.topic(type, subject), CheckedListener.of(this, RecordCodec.of(type), listener), onGap);
-    }
+    <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener);
 
     /**
      * Sends a command to a group whose only service is a {@link StateMachine}, and blocks until the group replies.
@@ -384,29 +346,16 @@ public interface Client extends AutoCloseable {
     <R> CompletableFuture<Answer<R>> retry(OperationId operation, Command<R> command);
 
     /**
-     * Subscribes to the future events of a topic, in serialized form. The client delivers an event once f+1 replicas
-     * have signed it.
+     * Asks the replicas for a hint whenever a topic has new events. A hint may be lost, so it only tells a follower to
+     * read early. This method is internal.
      *
-     * <p>Events that wait for slow listeners share a buffer of 1/32 of the heap. When the buffer is full, the client
-     * drops the oldest event. It logs a warning for each {@link EventGap}.
-     *
-     * @param topic the name of the topic
-     * @param listener receives the events in order, on one thread at a time; may block
-     * @return a handle that ends the subscription when closed
+     * @param topic the name of the event's type, followed by a slash and the subject if it has one
+     * @param task runs at each hint, and must not block
+     * @return a handle that ends the hints when closed
      */
-    Subscription subscribe(String topic, Consumer<TopicEvent> listener);
-
-    /**
-     * Subscribes like {@link #subscribe(String, Consumer)}, but reports missed events to a callback instead of the log.
-     *
-     * @param topic the name of the topic
-     * @param listener receives the events in order, on one thread at a time; may block
-     * @param onGap called at the point in the stream where events were missed, and never concurrently with the
-     *     listener. It may block, for example to reload a cache
-     * @return a handle that ends the subscription when closed
-     */
-    default Subscription subscribe(String topic, Consumer<TopicEvent> listener, Consumer<EventGap> onGap) {
-        return subscribe(topic, new GapListener(listener, onGap));
+    @API(status = API.Status.INTERNAL)
+    default Subscription onHint(String topic, Runnable task) {
+        return () -> {};
     }
 
     /**
@@ -449,29 +398,17 @@ public interface Client extends AutoCloseable {
 
     /** A handle to a registered event listener. It is thread-safe if its client is. */
     interface Subscription extends AutoCloseable {
+        /**
+         * Sets a callback for the two cases in which a listener of {@link Client#on} does not get every event.
+         *
+         * @param callback receives a {@code PositionLostException} if the listener has fallen behind by more than the
+         *     service retains, and the subscription then continues. It receives a {@link ClientException} if the
+         *     subscription has ended, because the client was closed or the group has stopped
+         */
+        default void onFailure(Consumer<RuntimeException> callback) {}
+
         /** Stops the delivery of events to the listener. */
         @Override
         void close();
     }
-
-    /**
-     * A serialized event that f+1 replicas have signed. Instances are immutable and thread-safe.
-     *
-     * @param topic the name of the topic
-     * @param number the position of the event within its topic, starting at 1. Numbers may jump if the topic was idle
-     *     while many other topics were in use
-     * @param sequence the sequence number of the batch that published the event
-     * @param payload the serialized event
-     */
-    record TopicEvent(String topic, long number, long sequence, ByteString payload) {}
-
-    /**
-     * A notice that a listener has missed events. The listener was too slow, the client was disconnected, or the
-     * replicas did not send the events. Instances are immutable and thread-safe.
-     *
-     * @param topic the name of the topic
-     * @param missed the number of missed events, or empty if it is unknown, as after a reconnection. An unknown number
-     *     may be zero
-     */
-    record EventGap(String topic, OptionalLong missed) {}
 }

@@ -153,7 +153,7 @@ public interface Context {
     Reply attempt(Ordered cause, String type, Supplier<String> description, Function<Context, Reply> step);
 
     /**
-     * Pushes to the subscribers of a topic once the command has taken effect.
+     * Records an event in the batch once the command has taken effect, and hints at it to the topic's subscribers.
      *
      * @throws RefusedException if the topic exceeds 256 bytes of UTF-8
      */

@@ -9,11 +9,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.GroupStoppedException;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.court.CourtCase;
@@ -22,7 +28,6 @@ import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.Panel.Vote;
-import org.kingcobra.market.internal.Poller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,25 +91,39 @@ public final class Arbiter {
      * Votes in the background until the subscription is closed. It also attends now, and every hour.
      *
      * @return the subscription, whose closing stops the program
+     * @throws ClientException if the group does not answer
      */
     public Client.Subscription start() {
-        CompletableFuture<Void> stopped = new CompletableFuture<>();
-        new Poller(CompletableFuture.delayedExecutor(1, TimeUnit.HOURS))
-                .now(
-                        stopped,
-                        () -> client.submit(new Attend()).thenAccept(answer -> {
-                            if (!answer.isDone()) {
-                                LOG.warn(
-                                        "The court does not know {} as an arbiter ({}): ask the authority to enrol it",
-                                        client.id(),
-                                        answer.status());
-                            }
-                        }));
-        Client.Subscription voting = turns.start(new Poller());
+        Client.Subscription voting = turns.start(CaseTurnRunner.RETRY_TIMER);
+        AtomicBoolean isStopped = new AtomicBoolean();
+        attendHourly(isStopped);
         return () -> {
             voting.close();
-            stopped.complete(null);
+            isStopped.set(true);
         };
+    }
+
+    private void attendHourly(AtomicBoolean isStopped) {
+        if (isStopped.get()) {
+            return;
+        }
+        var unused = CompletableFuture.completedFuture(new Attend())
+                .thenCompose(attend -> client.submit(attend))
+                .thenApply(Answer::orThrow)
+                .whenComplete((done, failure) -> {
+                    Throwable cause = failure == null ? null : failure.getCause();
+                    if (cause instanceof GroupClosedException || cause instanceof GroupStoppedException) {
+                        return;
+                    } else if (cause instanceof RefusedException refusal) {
+                        LOG.warn(
+                                "The court does not know {} as an arbiter ({}): ask the authority to enrol it",
+                                client.id(),
+                                refusal.getMessage());
+                    } else if (cause != null) {
+                        LOG.warn("The arbiter could not attend, and will try again in an hour: {}", cause.toString());
+                    }
+                    CompletableFuture.delayedExecutor(1, TimeUnit.HOURS).execute(() -> attendHourly(isStopped));
+                });
     }
 
     /**

@@ -7,10 +7,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -20,7 +24,6 @@ import org.kingcobra.court.CourtCommands.ListCases;
 import org.kingcobra.court.CourtCommands.ListDueReveals;
 import org.kingcobra.court.CourtCommands.TurnDue;
 import org.kingcobra.court.CourtLimits;
-import org.kingcobra.market.internal.Poller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +39,9 @@ final class CaseTurnRunner {
 
     private static final int SKIPS_AFTER_FAILURE = 15;
 
+    /** Runs each task after the pause between two attempts at a turn. */
+    static final Executor RETRY_TIMER = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS);
+
     private record Turn(long caseNumber, int panels, CourtCase.Phase phase) {}
 
     /** A failed turn is skipped {@code length} times, of which some are {@code left}. */
@@ -44,7 +50,6 @@ final class CaseTurnRunner {
     private final Client client;
     private final boolean isArbiter;
     private final Function<CourtCase, Optional<Command<Done>>> move;
-    private final AtomicInteger wakeUps = new AtomicInteger();
 
     /** A failed judgement can be costly, so it doubles the pause. A refusal, such as for lack of money, does not. */
     private final Cache<Turn, Pause> pauses = CacheBuilder.newBuilder()
@@ -75,6 +80,7 @@ final class CaseTurnRunner {
         private int accepted;
         private long afterNumber;
         private boolean isLast;
+        private boolean hasSeenTurn;
 
         /** This loops while futures are complete, because recursion would overflow the stack in a long backlog. */
         CompletableFuture<Integer> run() {
@@ -95,6 +101,7 @@ final class CaseTurnRunner {
         }
 
         private CompletableFuture<Void> takeFirst(List<CourtCase> due) {
+            hasSeenTurn |= !due.isEmpty();
             boolean isLastPage = due.size() < CourtLimits.LISTED_CASES;
             for (CourtCase open : due) {
                 afterNumber = open.number();
@@ -161,35 +168,57 @@ final class CaseTurnRunner {
         }));
     }
 
-    /** Takes turns until the subscription is closed. It acts on events, and also polls in case one is lost. */
-    Client.Subscription start(Poller poller) {
-        CompletableFuture<Void> stopped = new CompletableFuture<>();
-        Client.Subscription events = client.on(TurnDue.class, CourtCommands.subject(client.id()), due -> {
-            var unusedAsThePollRepeatsIt = wakeUp();
+    /** Takes turns until the subscription is closed. An event starts a step, and the timer repeats one that may have left a turn. */
+    Client.Subscription start(Executor retryTimer) {
+        Background steps = new Background(retryTimer);
+        Client.Subscription events = client.on(TurnDue.class, CourtCommands.subject(client.id()), due -> steps.wakeUp());
+        events.onFailure(failure -> {
+            if (failure instanceof ClientException) {
+                steps.isStopped = true;
+            }
+            steps.wakeUp(); // The lost events may have announced turns.
         });
-        poller.now(stopped, this::wakeUp);
+        steps.wakeUp();
         return () -> {
             events.close();
-            stopped.complete(null);
+            steps.isStopped = true;
         };
     }
 
     /** Only one step runs at a time. Wake-ups during a step cause one more. */
-    private CompletableFuture<?> wakeUp() {
-        return wakeUps.getAndIncrement() == 0 ? drain() : CompletableFuture.completedFuture(null);
-    }
+    private final class Background {
+        private final Executor retryTimer;
+        private final AtomicInteger wakeUps = new AtomicInteger();
+        private final AtomicBoolean isRetryDue = new AtomicBoolean();
+        private volatile boolean isStopped;
 
-    private CompletableFuture<?> drain() {
-        int seen = wakeUps.get();
-        return CompletableFuture.completedFuture(null)
-                .thenCompose(unused -> step())
-                .whenComplete((taken, failure) -> {
-                    if (failure != null) {
-                        wakeUps.set(0);
-                    }
-                })
-                .thenCompose(taken -> wakeUps.addAndGet(-seen) == 0
-                        ? CompletableFuture.completedFuture(null)
-                        : drain().thenApply(unused -> null));
+        Background(Executor retryTimer) {
+            this.retryTimer = retryTimer;
+        }
+
+        void wakeUp() {
+            if (!isStopped && wakeUps.getAndIncrement() == 0) {
+                drain();
+            }
+        }
+
+        private void drain() {
+            int seen = wakeUps.get();
+            Step step = new Step();
+            var unused = step.run().whenComplete((taken, failure) -> {
+                if (failure != null && !isStopped) {
+                    LOG.warn("A step in the court's cases has failed, and will be repeated: {}", failure.toString());
+                }
+                if ((failure != null || step.hasSeenTurn) && !isRetryDue.getAndSet(true)) {
+                    retryTimer.execute(() -> {
+                        isRetryDue.set(false);
+                        wakeUp();
+                    });
+                }
+                if (wakeUps.addAndGet(-seen) > 0 && !isStopped) {
+                    drain();
+                }
+            });
+        }
     }
 }

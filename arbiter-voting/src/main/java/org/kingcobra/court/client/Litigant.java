@@ -31,7 +31,6 @@ import org.kingcobra.court.Matter;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.TypeId;
-import org.kingcobra.market.internal.Poller;
 
 /**
  * The program of a claimant or an accused in disputes. By default it contests each dispute, and appeals each case that it loses.
@@ -124,14 +123,14 @@ public final class Litigant {
      * @param client the seller's client
      * @param type the type that it sells
      * @param policy decides whether to concede and to appeal
-     * @param pollTimer runs each poll after a delay
+     * @param retryTimer runs each repeated attempt after a delay
      * @return the subscription, whose closing stops the program
      */
     @API(status = API.Status.INTERNAL)
-    public static Client.Subscription defend(Client client, TypeId type, Policy policy, Executor pollTimer) {
+    public static Client.Subscription defend(Client client, TypeId type, Policy policy, Executor retryTimer) {
         Predicate<Matter> isOwn =
                 matter -> matter.accused().equals(client.id()) && matter.type().equals(Optional.of(type));
-        return new Litigant(client, new Digest(Identities.nonce()), policy, isOwn).turns.start(new Poller(pollTimer));
+        return new Litigant(client, new Digest(Identities.nonce()), policy, isOwn).turns.start(retryTimer);
     }
 
     /**
@@ -140,7 +139,7 @@ public final class Litigant {
      * @return the subscription, whose closing stops the program
      */
     public Client.Subscription start() {
-        return turns.start(new Poller());
+        return turns.start(CaseTurnRunner.RETRY_TIMER);
     }
 
     /**
@@ -237,27 +236,30 @@ public final class Litigant {
      * @return the final verdict
      */
     public CompletableFuture<Answer<Verdict>> untilVerdict(long caseNumber) {
+        return client.submit(new LookUpCase(caseNumber))
+                .thenCompose(found ->
+                        found.value().map(this::awaitVerdict).orElseGet(() -> client.submit(new LookUpVerdict(caseNumber))));
+    }
+
+    private CompletableFuture<Answer<Verdict>> awaitVerdict(CourtCase open) {
         CompletableFuture<Answer<Verdict>> end = new CompletableFuture<>();
-        CompletableFuture<Client.Subscription> verdicts = client.submit(new LookUpCase(caseNumber))
-                .thenApply(open -> client.on(
-                        Verdict.class, CourtCommands.subject(open.orThrow().matter()), verdict -> {
-                            if (verdict.number() == caseNumber) {
-                                end.complete(Answer.done(verdict));
-                            }
-                        }));
-        Client.Subscription running = start();
-        new Poller()
-                .now(
-                        end,
-                        () -> client.submit(new LookUpCase(caseNumber))
-                                .thenCompose(open -> open.isDone()
-                                        ? CompletableFuture.completedFuture(null)
-                                        : client.submit(new LookUpVerdict(caseNumber))
-                                                .thenAccept(end::complete)));
-        return end.whenComplete((verdict, failure) -> {
-            var unusedAsThePollReportsFailures = verdicts.thenAccept(Client.Subscription::close);
-            running.close();
+        Client.Subscription verdicts = client.on(Verdict.class, CourtCommands.subject(open.matter()), verdict -> {
+            if (verdict.number() == open.number()) {
+                end.complete(Answer.done(verdict));
+            }
         });
+        verdicts.onFailure(end::completeExceptionally);
+        // The case may have ended before the subscription began.
+        return CompletableFuture.completedFuture(new LookUpVerdict(open.number()))
+                .thenCompose(query -> client.submit(query))
+                .thenCompose(found -> {
+                    if (found.isDone()) {
+                        return CompletableFuture.completedFuture(found);
+                    }
+                    Client.Subscription running = start();
+                    return end.whenComplete((verdict, failure) -> running.close());
+                })
+                .whenComplete((verdict, failure) -> verdicts.close());
     }
 
     private static CompletableFuture<Answer<Done>> refusal(CourtStatus status, String explanation) {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Statuses;
@@ -16,7 +15,6 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.market.MarketClient;
 import org.kingcobra.market.MarketCommands.DefineType;
-import org.kingcobra.market.MarketCommands.LookUpRequest;
 import org.kingcobra.market.MarketStatus;
 import org.kingcobra.market.MessageId;
 import org.kingcobra.market.MessageIds;
@@ -26,23 +24,20 @@ import org.kingcobra.market.ServiceRequest;
 import org.kingcobra.market.ServiceRequest.RequestState;
 import org.kingcobra.market.TypeId;
 import org.kingcobra.market.TypeTerms;
-import org.kingcobra.market.internal.Poller;
 
 /** Places an order by amount, and waits for its end. */
 final class Buyer {
     private final MarketClient market;
 
-    private final Poller poller;
 
     /** A random node keeps apart the message ids of several programs with one key. */
     private final int node = new SecureRandom().nextInt();
 
     private volatile MessageIds ids = new MessageIds(node, -1, System::currentTimeMillis);
 
-    Buyer(Client client, Poller poller) {
+    Buyer(Client client) {
         market = new MarketClient(client);
 
-        this.poller = poller;
     }
 
     <G> CompletableFuture<Answer<TypedMarket.Purchase<G>>> buy(
@@ -56,7 +51,8 @@ final class Buyer {
                 type.schema(),
                 Optional.of(type.terms()).filter(named -> !named.equals(TypeTerms.NONE)),
                 warrantyPercent);
-        return orderAndWait(new Order(type.type(), terms, priceMax, body, seller))
+        return CompletableFuture.completedFuture(new Order(type.type(), terms, priceMax, body, seller))
+                .thenCompose(this::orderAndWait)
                 .thenApply(ended ->
                         ended.map(closed -> new TypedMarket.Purchase<>(closed, goodsOf(closed, schema.goods()))));
     }
@@ -72,25 +68,12 @@ final class Buyer {
                 end.complete(Answer.done(closed));
             }
         });
-        Consumer<Answer<ServiceRequest>> endUnlessOpen = answer -> {
-            if (answer.value()
-                    .filter(request -> request.state() == RequestState.OPEN)
-                    .isEmpty()) {
-                end.complete(answer);
-            }
-        };
+        replies.onFailure(end::completeExceptionally);
         return CompletableFuture.completedFuture(order)
                 .thenCompose(wanted -> place(wanted, sent))
-                .thenCompose(placed -> {
-                    endUnlessOpen.accept(placed);
-                    placed.value()
-                            .ifPresent(open -> poller.until(
-                                    end,
-                                    () -> market.client()
-                                            .submit(new LookUpRequest(open.id()))
-                                            .thenAccept(endUnlessOpen)));
-                    return end;
-                })
+                .thenCompose(placed -> placed.isDone() && placed.orThrow().state() == RequestState.OPEN
+                        ? end
+                        : CompletableFuture.completedFuture(placed))
                 .whenComplete((answer, failure) -> replies.close());
     }
 

@@ -5,11 +5,15 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.market.MarketClient;
@@ -24,7 +28,6 @@ import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.ServiceRequest;
 import org.kingcobra.market.ServiceRequest.RequestState;
-import org.kingcobra.market.internal.Poller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,22 +43,25 @@ final class Seller {
     private final MarketClient market;
     private final DefineType type;
     private final Handler handler;
+    private final Executor retryTimer;
+    private final AtomicBoolean isRetryDue = new AtomicBoolean();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-    /** Both an event and a poll may bring a request. This set holds the latest ones, more than one poll brings. */
+    /** Both an event and a listing may bring a request. This set holds the latest ones, more than one listing brings. */
     private final Set<RequestId> handled = Collections.newSetFromMap(CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumSize(2L * MarketLimits.LISTED_REQUESTS)
             .<RequestId, Boolean>build()
             .asMap());
 
-    Seller(MarketClient market, DefineType type, Handler handler) {
+    Seller(MarketClient market, DefineType type, Handler handler, Executor retryTimer) {
         this.market = market;
         this.type = type;
         this.handler = handler;
+        this.retryTimer = retryTimer;
     }
 
-    Client.Subscription start(Poller poller) {
+    Client.Subscription start() {
         Client.Subscription orders = market.onRequests(type.type(), this::handle);
         Client.Subscription removals = market.onRemovals(removal -> {
             if (removal.kind() == MarketEvents.Removal.Kind.OFFER
@@ -63,7 +69,13 @@ final class Seller {
                 LOG.warn("A full market has displaced the offer of {}: serve it again", type.name());
             }
         });
-        poller.now(stopped, this::handleOpenRequests);
+        orders.onFailure(failure -> {
+            if (failure instanceof ClientException) {
+                stopped.complete(null);
+            }
+            catchUp();
+        });
+        catchUp();
         return () -> {
             orders.close();
             removals.close();
@@ -76,22 +88,50 @@ final class Seller {
         };
     }
 
-    private CompletableFuture<?> handleOpenRequests() {
-        return market.client()
-                .submit(new ListOpenRequests(type.type(), market.id()))
-                .thenCompose(open -> CompletableFuture.allOf(open.orThrow().stream()
-                        .filter(id -> !handled.contains(id))
-                        .map(id -> market.client()
-                                .submit(new LookUpRequest(id))
-                                .thenAccept(found -> found.value().ifPresent(this::handle)))
-                        .toArray(CompletableFuture[]::new)));
+    /** Handles the orders that no event will bring: older ones, and those whose reply was lost. A listing holds only some. */
+    private void catchUp() {
+        if (stopped.isDone()) {
+            return;
+        }
+        var unused = CompletableFuture.completedFuture(new ListOpenRequests(type.type(), market.id()))
+                .thenCompose(query -> market.client().submit(query))
+                .thenCompose(open -> handleAll(open.orThrow()).thenApply(done -> open.orThrow().size()))
+                .whenComplete((listed, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("The seller could not list its orders, and will try again: {}", failure.toString());
+                    }
+                    if (failure != null || listed >= MarketLimits.LISTED_REQUESTS) {
+                        catchUpLater();
+                    }
+                });
+    }
+
+    private void catchUpLater() {
+        if (!isRetryDue.getAndSet(true)) {
+            retryTimer.execute(() -> {
+                isRetryDue.set(false);
+                catchUp();
+            });
+        }
+    }
+
+    private CompletableFuture<?> handleAll(List<RequestId> open) {
+        return CompletableFuture.allOf(open.stream()
+                .filter(id -> !handled.contains(id))
+                .map(id -> market.client()
+                        .submit(new LookUpRequest(id))
+                        .thenAccept(found -> found.value().ifPresent(this::handle)))
+                .toArray(CompletableFuture[]::new));
     }
 
     private synchronized void handle(ServiceRequest request) {
         boolean isDue =
                 request.state() == RequestState.OPEN && request.provider().equals(market.id());
         if (isDue && !stopped.isDone() && handled.add(request.id())) {
-            send("answer " + request.id(), answerTo(request), () -> handled.remove(request.id()));
+            send("answer " + request.id(), answerTo(request), () -> {
+                handled.remove(request.id());
+                catchUpLater();
+            });
         }
     }
 

@@ -23,7 +23,6 @@ import org.kingcobra.market.MarketCommands.RegisterOffer;
 import org.kingcobra.market.MarketStatus;
 import org.kingcobra.market.ServiceRequest;
 import org.kingcobra.market.TypeId;
-import org.kingcobra.market.internal.Poller;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TypedMarket {
     private static final Logger LOG = LoggerFactory.getLogger(TypedMarket.class);
+    private static final int RETRY_SECONDS = 2;
 
     /** The reasons beside a {@link MarketStatus} for which {@link #buy} has no goods. */
     public enum Refusal {
@@ -50,33 +50,31 @@ public final class TypedMarket {
     }
 
     private final Client client;
-    private final Executor pollTimer;
-    private final Poller poller;
+    private final Executor retryTimer;
     private final Buyer buyer;
     private final Optional<Integer> warrantyPercent;
     private final Optional<Long> lossMax;
 
-    /** Buyers and sellers act on events. In case one is lost, they also poll every two seconds. */
+    /** Buyers and sellers act on events. A seller repeats a failed step after two seconds. */
     public TypedMarket(Client client) {
-        this(client, CompletableFuture.delayedExecutor(Poller.PAUSE_SECONDS, TimeUnit.SECONDS));
+        this(client, CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS));
     }
 
     /**
-     * Uses another timer for polling.
+     * Uses another timer for repeating failed steps.
      *
-     * @param pollTimer runs each task after the pause between two polls
+     * @param retryTimer runs each task after the pause between two attempts
      */
-    public TypedMarket(Client client, Executor pollTimer) {
-        this(client, pollTimer, Optional.empty(), Optional.empty());
+    public TypedMarket(Client client, Executor retryTimer) {
+        this(client, retryTimer, Optional.empty(), Optional.empty());
     }
 
-    private TypedMarket(Client client, Executor pollTimer, Optional<Integer> warrantyPercent, Optional<Long> lossMax) {
+    private TypedMarket(Client client, Executor retryTimer, Optional<Integer> warrantyPercent, Optional<Long> lossMax) {
         this.warrantyPercent = warrantyPercent;
         this.lossMax = lossMax;
         this.client = client;
-        this.pollTimer = pollTimer;
-        poller = new Poller(pollTimer);
-        buyer = new Buyer(client, poller);
+        this.retryTimer = retryTimer;
+        buyer = new Buyer(client);
     }
 
     /**
@@ -84,7 +82,7 @@ public final class TypedMarket {
      * instead of 200 %.
      */
     public TypedMarket withWarrantyPercent(int percent) {
-        return new TypedMarket(client, pollTimer, Optional.of(percent), lossMax);
+        return new TypedMarket(client, retryTimer, Optional.of(percent), lossMax);
     }
 
     /**
@@ -92,7 +90,7 @@ public final class TypedMarket {
      * warranties stay within the amount. A new {@code serve} of the type begins a new count of the lost ones.
      */
     public TypedMarket withLossMax(long amount) {
-        return new TypedMarket(client, pollTimer, warrantyPercent, Optional.of(amount));
+        return new TypedMarket(client, retryTimer, warrantyPercent, Optional.of(amount));
     }
 
     /**
@@ -166,14 +164,14 @@ public final class TypedMarket {
         return client.submit(new RegisterOffer(
                         type.type(), type.name(), price, micros, type.schema(), warrantyPercent, lossMax))
                 .thenApply(offered -> offered.map(done ->
-                        defended(new Seller(new MarketClient(client), type, handler).start(poller), type, policy)));
+                        defended(new Seller(new MarketClient(client), type, handler, retryTimer).start(), type, policy)));
     }
 
     private Client.Subscription defended(Client.Subscription selling, DefineType type, Litigant.Policy policy) {
         if (!type.terms().isDisputable()) {
             return selling;
         }
-        Client.Subscription defence = Litigant.defend(client, type.type(), policy, pollTimer);
+        Client.Subscription defence = Litigant.defend(client, type.type(), policy, retryTimer);
         Client.Subscription losses =
                 client.on(CourtCommands.TradeSettled.class, CourtCommands.subject(client.id()), trade -> {
                     if (trade.warrantyLost() > 0) {

@@ -61,7 +61,7 @@ public final class SqlProjection<E> {
      *
      * @param name the key of its stored position: 1 to 100 lower-case letters, digits, hyphens and underscores. Under a new
      *     name, a projection begins again with the first event
-     * @param service the name of the service's mount, such as {@code wallets}. The service must call {@code retainEvents}
+     * @param service the name of the service's mount, such as {@code wallets}
      * @param type the class of the events. A sealed interface stands for all its cases, and the projection stops at
      *     a case that this release lacks
      * @param handler writes one event through {@code JdbcTemplate}, {@code JdbcClient} or anything else that joins the transaction

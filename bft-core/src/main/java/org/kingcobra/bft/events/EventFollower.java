@@ -49,8 +49,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Consumes a service's events in publication order, without gaps or duplicates, and can resume after a restart. Use it
- * to maintain a projection, such as a SQL table or a search index. The service must enable retention with
- * {@code Definition.retainEvents}.
+ * to maintain a projection, such as a SQL table or a search index. {@code Definition.retainEvents} sets how many
+ * events the service retains.
  *
  * <p>For exactly-once processing, store the effects of each page of events and the page's position in one transaction:
  *
@@ -86,10 +86,10 @@ import org.slf4j.LoggerFactory;
 public final class EventFollower<E> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventFollower.class);
 
-    /** The pause after a failed read, and the longest wait for a push. */
+    /** The pause after a failed read, and the longest wait for a hint. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The group pushes events by subject, so a follower of all subjects reads this often once it has caught up. */
+    /** The group sends hints by subject, so a follower of all subjects reads this often once it has caught up. */
     private static final long ALL_SUBJECTS_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** A poll reports a read that has had no answer for this long, although the client's own timeout may be longer. */
@@ -102,15 +102,15 @@ public final class EventFollower<E> implements AutoCloseable {
     private final Map<String, EventType<E>> typesByName = new TreeMap<>();
     private final List<Client.Subscription> subscriptions = new ArrayList<>();
 
-    /** Holds one element if an event was pushed since the last read began. */
-    private final BlockingQueue<Boolean> pushes = new ArrayBlockingQueue<>(1);
+    /** Holds one element if a hint has come since the last read began. */
+    private final BlockingQueue<Boolean> hints = new ArrayBlockingQueue<>(1);
 
     private ReadEvents query;
 
     /** A read outlasts a poll that times out, so short polls make progress too. */
     private @Nullable CompletableFuture<Reply> reading;
 
-    /** The time of the next read, unless a push comes earlier. */
+    /** The time of the next read, unless a hint comes earlier. */
     private long dueNanos;
 
     private long readingSinceNanos;
@@ -304,7 +304,7 @@ public final class EventFollower<E> implements AutoCloseable {
      * @return the next page, which may contain a position but no events
      * @throws PositionLostException if events after the position are no longer retained, or the position is not part of
      *     this service's event stream
-     * @throws RefusedException with {@link CoreStatus#UNKNOWN_REQUEST} if no service of this name retains events; with
+     * @throws RefusedException with {@link CoreStatus#UNKNOWN_REQUEST} if no service of this name has events; with
      *     {@link CoreStatus#MALFORMED_COMMAND} if it declares none of the types; with {@link CoreStatus#TYPES_DIFFER}
      *     if it defines a type differently; or if the client may not read the events
      * @throws ClientException if the client has failed permanently: it is closed or not permitted, or its embedded
@@ -319,8 +319,7 @@ public final class EventFollower<E> implements AutoCloseable {
 
     /**
      * Returns the next page of events if one arrives within a timeout. A read that is still in progress at the timeout
-     * continues in the next poll. The call can exceed the timeout while the client applies backpressure, and once when
-     * the follower subscribes to notifications.
+     * continues in the next poll. The call can exceed the timeout while the client applies backpressure.
      *
      * @param timeout how long to wait; a negative duration is treated as zero
      * @return the page; empty if there is nothing new, or a read has been in progress for less than 5 seconds
@@ -363,7 +362,7 @@ public final class EventFollower<E> implements AutoCloseable {
         return page;
     }
 
-    /** Waits until the next read is due or an event is pushed. Returns false if the deadline comes first. */
+    /** Waits until the next read is due or a hint comes. Returns false if the deadline comes first. */
     private boolean awaitTurn(long deadlineNanos) throws InterruptedException {
         long now = nanoTime();
         long untilDue = dueNanos - now;
@@ -372,15 +371,15 @@ public final class EventFollower<E> implements AutoCloseable {
             subscribe();
             return true; // An event may have been published before the subscription began.
         }
-        return awaitPush(Math.min(untilDue, untilDeadline)) || untilDue <= untilDeadline;
+        return awaitHint(Math.min(untilDue, untilDeadline)) || untilDue <= untilDeadline;
     }
 
-    private boolean awaitPush(long nanos) throws InterruptedException {
+    private boolean awaitHint(long nanos) throws InterruptedException {
         if (client instanceof VirtualTime time) {
-            time.await(() -> !pushes.isEmpty(), nanos);
-            return pushes.poll() != null;
+            time.await(() -> !hints.isEmpty(), nanos);
+            return hints.poll() != null;
         }
-        return pushes.poll(nanos, TimeUnit.NANOSECONDS) != null;
+        return hints.poll(nanos, TimeUnit.NANOSECONDS) != null;
     }
 
     private boolean readsAllSubjects() {
@@ -391,18 +390,13 @@ public final class EventFollower<E> implements AutoCloseable {
         return client instanceof VirtualTime time ? time.nanoTime() : System.nanoTime();
     }
 
-    /**
-     * A pushed notification only ends the pause between reads early. So a lost push delays an event, and a false one
-     * costs a read.
-     */
+    /** A hint only ends the pause between reads early, so a lost one delays an event. */
     private void subscribe() {
         hasSubscribed = true;
         try {
             for (String topic : query.topics().subList(0, typesByName.size())) {
-                subscriptions.add(client.subscribe(topic, event -> pushes.offer(true), gap -> pushes.offer(true)));
+                subscriptions.add(client.onHint(topic, () -> hints.offer(true)));
             }
-        } catch (UnsupportedOperationException e) {
-            LOG.debug("the follower of {} polls, because it reads as the user of a portal", service, e);
         } catch (IllegalArgumentException | IllegalStateException e) {
             LOG.warn(
                     "the follower of {} receives no notifications, so events arrive up to a second late:" + " {}",
@@ -411,15 +405,31 @@ public final class EventFollower<E> implements AutoCloseable {
         }
     }
 
+    /** The named query for the next page. */
+    ByteString request() {
+        return encode(query);
+    }
+
+    /** The named query for the newest position. It asks for all subjects, so that no guard refuses it. */
+    ByteString requestForNewest() {
+        List<String> topics = query.topics().stream()
+                .map(topic -> ReadEvents.allSubjectsOf(ReadEvents.nameOf(topic)))
+                .toList();
+        return encode(new ReadEvents(Start.NEWEST, Position.START, topics, query.hashes()));
+    }
+
+    private ByteString encode(ReadEvents read) {
+        ByteString body = RecordCodec.of(ReadEvents.class).encode(read);
+        return new NamedRequest(ReadEvents.nameFor(service), body).encode();
+    }
+
     /** The group's reply. It is empty if the read has failed and should be repeated. */
     private Optional<Reply> read(long deadlineNanos) throws InterruptedException, TimeoutException {
         Throwable failure;
         try {
             if (reading == null) {
-                ByteString body = RecordCodec.of(ReadEvents.class).encode(query);
                 readingSinceNanos = nanoTime();
-                reading = untyped(client).submitRead(
-                        NamedRequest.TAG, new NamedRequest(ReadEvents.nameFor(service), body).encode());
+                reading = untyped(client).submitRead(NamedRequest.TAG, request());
             }
             Reply reply = reading.get(deadlineNanos - nanoTime(), TimeUnit.NANOSECONDS);
             reading = null;
@@ -438,12 +448,16 @@ public final class EventFollower<E> implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Throws a failure that another read cannot overcome. */
-    private void pauseAfter(Throwable failure) {
-        if (!(failure instanceof ClientException)
+    /** Whether another read cannot overcome a failure. */
+    static boolean isPermanent(Throwable failure) {
+        return !(failure instanceof ClientException)
                 || failure instanceof GroupClosedException
                 || failure instanceof GroupStoppedException
-                || failure instanceof ClientNotPermittedException) {
+                || failure instanceof ClientNotPermittedException;
+    }
+
+    private void pauseAfter(Throwable failure) {
+        if (isPermanent(failure)) {
             Throwables.throwIfUnchecked(failure);
             throw new IllegalStateException("the client has failed", failure);
         }
@@ -458,7 +472,7 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /** Moves to the end of a page, and returns the page unless it brings nothing new. */
-    private Optional<EventPage<E>> advance(Reply reply) {
+    Optional<EventPage<E>> advance(Reply reply) {
         ReadEvents.Page page = pageOf(reply);
         List<EventPage.Event<E>> events = new ArrayList<>();
         Position end = page.position();
@@ -483,8 +497,7 @@ public final class EventFollower<E> implements AutoCloseable {
         if (reply.is(CoreStatus.UNKNOWN_REQUEST)) {
             throw new RefusedException(
                     CoreStatus.UNKNOWN_REQUEST,
-                    "no service named " + service
-                            + " retains events: check the name, or call retainEvents in a new version of it");
+                    "no service named " + service + " has events: check the name, and the service's active version");
         } else if (reply.is(CoreStatus.TYPES_DIFFER)) {
             throw new RefusedException(
                     CoreStatus.TYPES_DIFFER,

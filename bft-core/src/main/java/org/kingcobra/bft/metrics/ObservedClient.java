@@ -31,7 +31,6 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.observe.InterceptingClient;
 import org.kingcobra.bft.internal.observe.RequestLabels;
 import org.kingcobra.bft.internal.observe.RequestLabels.ClaimedName;
-import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -62,9 +61,7 @@ final class ObservedClient extends InterceptingClient {
         }
         ClaimedName claimed = ClaimedName.of(service, payload);
         String name = claimed.name();
-        if (SCHEMA_QUERIES.contains(name)
-                || name.startsWith(TypeCheck.QUESTION)
-                || name.startsWith(ReadEvents.nameFor(""))) {
+        if (SCHEMA_QUERIES.contains(name) || name.startsWith(ReadEvents.nameFor(""))) {
             return null; // The library's own probes and polls would flood the traces.
         }
         CompletableFuture<?> lookUp = labels.lookUp(name);

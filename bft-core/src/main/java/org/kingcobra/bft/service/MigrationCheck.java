@@ -27,7 +27,6 @@ final class MigrationCheck {
     private final Set<Migration> migrations = new LinkedHashSet<>();
     private final SetMultimap<Migration, String> keptPlaces = LinkedHashMultimap.create();
     private final List<Declaration> governedCommands = new ArrayList<>();
-    private int retainedSince = Integer.MAX_VALUE;
 
     void add(String map, int version) {
         migrations.add(new Migration(map, version));
@@ -39,10 +38,6 @@ final class MigrationCheck {
 
     void addGoverned(Declaration command) {
         governedCommands.add(command);
-    }
-
-    void retainEvents(int since) {
-        retainedSince = Math.min(retainedSince, since);
     }
 
     /** Throws an {@link IllegalArgumentException} that names each place with an unconverted copy. */
@@ -99,7 +94,7 @@ final class MigrationCheck {
         SetMultimap<String, RecordCodec<?>> places = LinkedHashMultimap.create();
         for (Declaration each : earlier) {
             Kind kind = each.kind();
-            if (kind == Kind.TIMER || kind == Kind.CELL || (kind == Kind.EVENT && retainedSince < version)) {
+            if (kind == Kind.TIMER || kind == Kind.CELL || kind == Kind.EVENT) {
                 places.put(each.label(), each.type());
             } else if (kind == Kind.COMMAND) {
                 places.put("answer of " + each.name(), each.result().orElseThrow());

@@ -6,12 +6,9 @@ import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
 
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.GapListener;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NamedRequest;
@@ -32,6 +28,7 @@ import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.events.EventFeed;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.UserRequest;
@@ -57,6 +54,7 @@ final class LossyClient implements UntypedClient, VirtualTime {
 
     private static final int PAYLOAD_BYTES_MAX = Limits.ENVELOPE_BYTES_MAX - Limits.ENVELOPE_OVERHEAD_BYTES;
     private static final long RESEND_MICROS = 1_000_000;
+    private static final long FEED_PAUSE_MICROS = TimeUnit.MICROSECONDS.convert(EventFeed.PAUSE);
 
     private enum Mode {
         COMMAND,
@@ -78,6 +76,7 @@ final class LossyClient implements UntypedClient, VirtualTime {
     /** By number: the operations that are in flight, or have timed out. */
     private final TreeMap<Long, Call> calls = new TreeMap<>();
 
+    private final List<EventFeed<?>> feeds = new ArrayList<>();
     private long nextNumber;
     private boolean isConnected;
     private boolean isClosed;
@@ -261,15 +260,45 @@ final class LossyClient implements UntypedClient, VirtualTime {
     }
 
     @Override
-    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
+    public <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
+        synchronized (scheduler) {
+            EventFeed.Io io = new EventFeed.Io(this::readEvents, task -> scheduler.schedule(0, task));
+            EventFeed<E> feed = new EventFeed<>(this, type, subject, event -> hear(() -> listener.accept(event)), io);
+            feeds.add(feed.start(scheduler::await));
+            return feed;
+        }
+    }
+
+    /** A real client wakes its feeds after each pause. Here only a loss starts a pause, so that the network can settle. */
+    private CompletableFuture<Reply> readEvents(ByteString query) {
+        return start(NamedRequest.TAG, query, Mode.READ).future.whenComplete((reply, failure) -> {
+            if (failure != null) {
+                scheduler.schedule(FEED_PAUSE_MICROS, () -> feeds.forEach(EventFeed::wake));
+            }
+        });
+    }
+
+    private void hear(Runnable listener) {
+        try {
+            listener.run();
+        } catch (ClientException | CompletionException e) {
+            if (!(Throwables.getRootCause(e) instanceof ClientException)) {
+                throw e;
+            }
+            // A real client logs this and goes on.
+            faults.record(name + ": a call of a listener failed, event", NetworkFaults.NEVER);
+        }
+    }
+
+    @Override
+    public Subscription onHint(String topic, Runnable task) {
         synchronized (scheduler) {
             checkOpen();
-            Pushes pushes = new Pushes(listener);
-            Subscription source = direct.subscribe(topic, pushes::send);
+            Subscription source = direct.onHint(
+                    topic, () -> travel(Math.min(faults.nextHintMicros(name + " " + topic), FEED_PAUSE_MICROS), task));
             return () -> {
                 synchronized (scheduler) {
                     source.close();
-                    pushes.underWay.clear();
                 }
             };
         }
@@ -286,6 +315,7 @@ final class LossyClient implements UntypedClient, VirtualTime {
         synchronized (scheduler) {
             isClosed = true;
             direct.close();
+            List.copyOf(feeds).forEach(feed -> feed.fail(new GroupClosedException()));
             for (Call call : new ArrayList<>(calls.values())) {
                 call.endWait()
                         .completeExceptionally(
@@ -450,58 +480,6 @@ final class LossyClient implements UntypedClient, VirtualTime {
                 endWait().completeExceptionally(IndeterminateOutcomeException.forgotten(id));
             } else {
                 endWait().complete(result);
-            }
-        }
-    }
-
-    /** The events of one subscription. They keep their order, and the listener gets one at a time, even if it blocks. */
-    private final class Pushes {
-        private record Push(TopicEvent event, boolean isLost, long dueMicros) {}
-
-        private final Consumer<TopicEvent> listener;
-        private final Queue<Push> underWay = new ArrayDeque<>();
-        private boolean isListening;
-
-        Pushes(Consumer<TopicEvent> listener) {
-            this.listener = listener;
-        }
-
-        void send(TopicEvent event) {
-            long micros = faults.nextPushMicros(nameOf(event));
-            boolean isLost = micros == NetworkFaults.NEVER;
-            underWay.add(new Push(
-                    event,
-                    isLost,
-                    scheduler.schedule(isLost ? 0 : micros, this::deliver).dueMicros()));
-        }
-
-        private String nameOf(TopicEvent event) {
-            return name + " event " + event.number() + " of " + event.topic();
-        }
-
-        private void deliver() {
-            while (!isListening
-                    && !isClosed
-                    && !underWay.isEmpty()
-                    && underWay.element().dueMicros() <= scheduler.elapsedMicros()) {
-                Push push = underWay.remove();
-                TopicEvent event = push.event();
-                isListening = true;
-                try {
-                    if (push.isLost()) {
-                        GapListener.of(listener).onGap().accept(new EventGap(event.topic(), OptionalLong.of(1)));
-                    } else {
-                        listener.accept(event);
-                    }
-                } catch (ClientException | CompletionException e) {
-                    if (!(Throwables.getRootCause(e) instanceof ClientException)) {
-                        throw e;
-                    }
-                    // A real client logs this and goes on.
-                    faults.record(nameOf(event) + ": a call of the listener failed, event", NetworkFaults.NEVER);
-                } finally {
-                    isListening = false;
-                }
             }
         }
     }

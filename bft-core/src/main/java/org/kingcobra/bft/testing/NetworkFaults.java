@@ -85,13 +85,13 @@ final class NetworkFaults {
         return trip;
     }
 
-    /** The travel time of a pushed event; {@link #NEVER} for a lost one. */
-    long nextPushMicros(String event) {
+    /** The travel time of a hint at new events; {@link #NEVER} for a lost one. */
+    long nextHintMicros(String subscription) {
         if (random.nextDouble() >= settings.faultRate()) {
             return latency();
         }
         long micros = random.nextBoolean() ? NEVER : slow();
-        record(event + ": push", micros);
+        record(subscription + ": hint", micros);
         return micros;
     }
 

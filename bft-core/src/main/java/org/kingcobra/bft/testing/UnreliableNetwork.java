@@ -20,7 +20,7 @@ import org.kingcobra.bft.model.Limits;
 
 /**
  * A simulated network that injects faults between clients and a {@link ServiceHarness}, for testing client code such as
- * retry loops. It loses and delays requests, answers and pushed events. See docs/how-to/test-client-code.md.
+ * retry loops. It loses and delays requests, answers and hints at new events. See docs/how-to/test-client-code.md.
  *
  * <pre>{@code
  * UnreliableNetwork.forEachSeed(100, () -> ServiceHarness.with(Services.mount(Tickets::new)), network -> {
@@ -133,7 +133,7 @@ public final class UnreliableNetwork {
     }
 
     /**
-     * Sets the probability that a request or pushed event suffers a random fault. Some faults start an outage, in which
+     * Sets the probability that a request or hint suffers a random fault. Some faults start an outage, in which
      * up to 12 consecutive requests time out.
      *
      * @param rate from 0 to 1, by default 0.3; with 0, only {@linkplain #inject injected} faults occur

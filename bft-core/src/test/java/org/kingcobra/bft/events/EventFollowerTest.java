@@ -309,7 +309,7 @@ class EventFollowerTest {
     }
 
     @Test
-    void anUpgradeBeginsTheRetentionAndLeavesTheOldVersionAsItWas() throws InterruptedException {
+    void anUpgradeReplacesTheDefaultRetentionAndLeavesTheOldVersionAsItWas() throws InterruptedException {
         Mount next = Diary.mount(service -> service.since(2).retainEvents(3, 1 << 20));
         ServiceHarness older = ServiceHarness.with(PLAIN);
         older.switchTo(PLAIN.tag(), 1);
@@ -317,11 +317,11 @@ class EventFollowerTest {
         older.client("alice").call(new Write("before"));
         write("before");
         assertEquals(older.stateRoots(), group.stateRoots());
-        assertTrue(assertThrows(RefusedException.class, () -> page(follower())).is(CoreStatus.UNKNOWN_REQUEST));
+        assertEquals(List.of("before"), texts(page(follower())));
 
         group.switchTo(next.tag(), 2);
-        write("after");
-        assertEquals(List.of("after"), texts(page(follower())));
+        write("a", "b", "c");
+        assertEquals(List.of("a", "b", "c"), texts(page(fromOldest())));
         assertEquals(
                 Services.schema(List.of(PLAIN), RecordCodec.NEWEST),
                 Services.schema(List.of(next), RecordCodec.NEWEST));

@@ -82,18 +82,14 @@ class MigrationCheckTest {
         assertRejected(
                 "answer of Withdraw", service -> service.command(Withdraw.class, (it, call) -> Optional.empty()));
         assertRejected("proposal Approve", service -> service.governed().action(Approve.class, (it, call) -> {}));
-        assertRejected("event Notice", service -> {
-            service.event(Notice.class);
-            service.retainEvents(10, 1_000);
-        });
+        assertRejected("event Notice", service -> service.event(Notice.class));
     }
 
     @Test
     void placesWithoutOldCopiesAreAcceptedAndATimerReadsTheConvertedEntry() {
         ServiceHarness harness = ServiceHarness.with(billing(service -> {
             service.query(Show.class, show -> INVOICE);
-            service.event(Due.class);
-            service.since(2).retainEvents(10, 1_000);
+            service.since(2).event(Due.class);
             service.since(2).timer(Due.class, (due, call) -> {});
             service.since(2).migrate(service.map("paid", Long.class, Invoice.class), MigrationCheckTest::inCents);
         }));

@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -192,17 +192,16 @@ class UnreliableNetworkTest {
     }
 
     @Test
-    void pushedEventsHaveGapsButKeepTheirOrder() {
+    void aListenerHearsEachEventOnceAndInOrderAlthoughHintsAndReadsAreLost() {
         List<Long> heard = new ArrayList<>();
-        List<Client.EventGap> gaps = new ArrayList<>();
-        network.faultRate(0.5).client("a").on(Added.class, added -> heard.add(added.total()), gaps::add);
+        network.faultRate(0.5).inject(Fault.NONE);
+        network.client("a").on(Added.class, added -> heard.add(added.total()));
         for (int i = 0; i < 30; i++) {
             harness.client("b").call(new Add());
+            network.advance(Duration.ofSeconds(1));
         }
         network.settle();
-        assertTrue(heard.size() > 5 && heard.size() < 30, heard::toString);
-        assertEquals(30 - heard.size(), gaps.size());
-        assertEquals(List.copyOf(new TreeSet<>(heard)), heard);
+        assertEquals(LongStream.rangeClosed(1, 30).boxed().toList(), heard);
     }
 
     @Test

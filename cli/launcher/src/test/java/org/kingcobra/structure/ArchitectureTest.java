@@ -73,7 +73,7 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> PURE = in(REPLICATED_CORE
                     + " bft.crypto bft.internal.client bft.internal.replica sim.. advice.. demo.. workload.. planted.. "
                     + "picture.. " + SERVICES)
-            .and(not(in("sim.junit.. sim.live.. bft.internal.wire mac.wire market.internal market.typed court.client")))
+            .and(not(in("sim.junit.. sim.live.. bft.internal.wire mac.wire market.typed court.client")))
             .or(called("ChainPoint BatchRange BatchRangeIndex HistoryGapRepair SignedHead"));
 
     /** The files under the pure log, and the thread that writes them. */
@@ -113,13 +113,13 @@ class ArchitectureTest {
             governance: bft crypto envelope membership message schema session state store typed wire
             execution: bft crypto envelope governance membership message order pool receipt schema service session state store typed untyped wire
             client: bft crypto envelope execution membership message receipt session typed wire
-            testing: bft client crypto envelope execution history idempotency membership message receipt runtime schema service state untyped verify wire
+            testing: bft client crypto envelope events execution history idempotency membership message receipt runtime schema service state untyped verify wire
             replica: bft crypto envelope execution governance log membership message order pool session state transfer wire
             backup: bft crypto envelope execution governance log membership message receipt state transfer wire
             verify: backup bft crypto envelope execution idempotency log membership message receipt schema untyped wire
             history: backup bft crypto envelope execution log membership message order receipt state transfer verify wire
             net: bft crypto wire
-            runtime: backup bft client crypto envelope execution history log logging membership message net order pool replica state transfer untyped verify wire
+            runtime: backup bft client crypto envelope events execution history log logging membership message net order pool replica state transfer untyped verify wire
             observe: bft idempotency runtime schema untyped
             metrics: bft idempotency observe schema typed
             embedded: bft client crypto determinism execution membership net replica runtime state typed wire
@@ -310,7 +310,7 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            market        | court.. advice.. fusion.. market.typed market.internal
+            market        | court.. advice.. fusion.. market.typed
             bench.measure | bft.. sim.. mac.. cli.. bench.compare bench.peer
             bench.*..     | bench
             """)

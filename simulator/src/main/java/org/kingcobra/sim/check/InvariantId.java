@@ -49,7 +49,7 @@ public enum InvariantId {
     SLOW_DISK("a replica whose disk alone is slow does not lead, and no leader is blamed for it"),
     ONE_SNAPSHOT(
             "a lagging replica replays the log, and fetches a state only if its peers do not supply its next batch"),
-    EVENTS_IN_ORDER("a subscriber gets true events in order, and each later event that it misses is reported as a gap"),
+    EVENTS_IN_ORDER("a listener hears each event of its topic once and in order, from its start on"),
     PEER_BUDGETS("a replica pauses a peer that floods it, and never a correct one"),
     NO_GAIN_BY_DELAY("an honest participant that acts within its running time gets what the rules promise");
 

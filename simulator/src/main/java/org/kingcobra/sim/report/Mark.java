@@ -132,8 +132,6 @@ public enum Mark {
     PEER_PAUSED,
     /** A subscriber received an event. */
     EVENT_DELIVERED,
-    /** A subscriber learned that it had missed events, or might have. */
-    EVENT_GAP_REPORTED,
     /** A running replica detected a corrupt page on disk, and restarted from its write-ahead log. */
     PAGE_DAMAGED,
     /** A replica's disk suffered write failures. */

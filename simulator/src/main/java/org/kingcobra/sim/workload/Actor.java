@@ -1,11 +1,10 @@
 package org.kingcobra.sim.workload;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import org.kingcobra.bft.Client.EventGap;
-import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.sim.random.RandomStream;
@@ -61,11 +60,11 @@ public interface Actor {
         return false;
     }
 
-    /** Receives an event that f+1 replicas have signed. Events may be lost, but are never repeated or reordered. */
-    default void heard(TopicEvent event) {}
+    /** Learns from f+1 replicas that a topic has new events. Such a hint may be lost. */
+    default void hinted(String topic) {}
 
-    /** Learns that events of a topic were lost, or may have been. */
-    default void missed(EventGap gap) {}
+    /** Receives the oracle with which it checks the events that it hears, before its first step. */
+    default void checksEventsBy(EventOracle oracle) {}
 
     /** Receives the replies to the oldest unanswered envelope. */
     void answered(List<Reply> replies);
@@ -77,6 +76,18 @@ public interface Actor {
 
     /** Whether the actor has no more operations to send. */
     boolean isDone();
+
+    /** Knows the true events of a run. */
+    interface EventOracle {
+        /** The serialized events of a topic so far, oldest first. */
+        List<ByteString> published(String topic);
+
+        /** Counts an event that a listener has heard. */
+        void delivered();
+
+        /** Reports a violation of {@code events-in-order}. */
+        void violate(String fault);
+    }
 
     /** An actor that sends a fixed number of operations, a few in each envelope, and ignores the replies. */
     class Script implements Actor {

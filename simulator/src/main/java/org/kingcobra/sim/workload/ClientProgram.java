@@ -1,9 +1,8 @@
 package org.kingcobra.sim.workload;
 
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Client.EventGap;
-import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
@@ -15,10 +14,14 @@ import org.kingcobra.bft.model.Digest;
  * take effect or not.
  */
 public abstract class ClientProgram implements Actor {
+    /** The listeners also read after this many operations, as those of a real client do after a pause. */
+    private static final int OPERATIONS_PER_PAUSE = 16;
+
     protected final Size size;
     private final Digest groupId;
     private final ClientId id;
     private VirtualClient client;
+    private Optional<EventOracle> events = Optional.empty();
     private int asked;
     private boolean isRunning;
 
@@ -27,7 +30,7 @@ public abstract class ClientProgram implements Actor {
         this.groupId = groupId;
         this.id = id;
         this.size = size;
-        this.client = new VirtualClient(groupId, id);
+        this.client = new VirtualClient(groupId, id, () -> events.orElseThrow());
     }
 
     /** The program starts, for the first time or after a crash. Nothing that the last run held in memory may be used. */
@@ -48,7 +51,7 @@ public abstract class ClientProgram implements Actor {
     public final boolean restarts() {
         boolean restarts = isRunning && !isDone() && crashes();
         if (restarts) {
-            client = new VirtualClient(groupId, id);
+            client = new VirtualClient(groupId, id, () -> events.orElseThrow());
             isRunning = false;
         }
         return restarts;
@@ -68,7 +71,11 @@ public abstract class ClientProgram implements Actor {
             }
         }
         List<RequestedOperation> envelope = client.take(size.together());
-        asked += envelope.size();
+        int before = asked;
+        asked += client.countOwn(envelope);
+        if (asked / OPERATIONS_PER_PAUSE > before / OPERATIONS_PER_PAUSE && !isDone()) {
+            client.wakeListeners();
+        }
         return envelope;
     }
 
@@ -88,17 +95,15 @@ public abstract class ClientProgram implements Actor {
     }
 
     @Override
-    public final void heard(TopicEvent event) {
+    public final void hinted(String topic) {
         if (!isDone()) { // The run would not wait for any further request.
-            client.heard(event);
+            client.hinted(topic);
         }
     }
 
     @Override
-    public final void missed(EventGap gap) {
-        if (!isDone()) { // The run would not wait for any further request.
-            client.missed(gap);
-        }
+    public final void checksEventsBy(EventOracle oracle) {
+        events = Optional.of(oracle);
     }
 
     @Override

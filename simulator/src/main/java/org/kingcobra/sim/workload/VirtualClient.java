@@ -1,17 +1,18 @@
 package org.kingcobra.sim.workload;
 
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.kingcobra.bft.Answer;
+import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.GapListener;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
@@ -19,11 +20,13 @@ import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ResultForgottenException;
+import org.kingcobra.bft.events.EventFeed;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.sim.workload.Actor.EventOracle;
 
 /**
  * A {@link Client} in virtual time, for client classes that are simulated as they are shipped. A submitted operation
@@ -37,10 +40,14 @@ final class VirtualClient implements UntypedClient {
     private final ClientId id;
     private final ArrayDeque<Submitted> queue = new ArrayDeque<>();
     private final ArrayDeque<Submitted> sent = new ArrayDeque<>();
-    private final TreeMap<String, List<GapListener>> listeners = new TreeMap<>();
+    private final Supplier<EventOracle> oracle;
+    private final ListMultimap<String, Runnable> hintTasks = LinkedListMultimap.create();
+    private final Set<RequestedOperation> eventReads = Sets.newIdentityHashSet();
+    private final ArrayDeque<Runnable> feedTasks = new ArrayDeque<>();
     private boolean closed;
 
-    VirtualClient(Digest groupId, ClientId id) {
+    VirtualClient(Digest groupId, ClientId id, Supplier<EventOracle> oracle) {
+        this.oracle = oracle;
         this.groupId = groupId;
         this.id = id;
     }
@@ -85,23 +92,31 @@ final class VirtualClient implements UntypedClient {
         throw new IllegalArgumentException("expected an operation whose outcome is indeterminate, got " + operation);
     }
 
-    /** A simulated program cannot wait for the group's check of the type. */
+    /** A simulated program cannot wait for the newest position, so its listener starts a little later. */
     @Override
     public <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
-        RecordCodec<E> codec = RecordCodec.of(type);
-        return subscribe(
-                NamedRequest.topic(type, subject),
-                event -> listener.accept(
-                        Answer.of(Reply.done(event.payload()), codec).orThrow()));
+        ListenerCheck check = new ListenerCheck(oracle.get(), NamedRequest.topic(type, subject));
+        Consumer<E> checked = event -> {
+            check.heard(RecordCodec.of(type).encode(event));
+            listener.accept(event);
+        };
+        EventFeed.Io io = new EventFeed.Io(query -> check.reading(readEvents(query), feedTasks::add), feedTasks::add);
+        EventFeed<E> feed = new EventFeed<>(this, type, subject, checked, io);
+        var unused = feed.startAsync();
+        return feed;
+    }
+
+    private CompletableFuture<Reply> readEvents(ByteString query) {
+        CompletableFuture<Reply> reply = submitRead(NamedRequest.TAG, query);
+        eventReads.add(queue.getLast().operation());
+        return reply;
     }
 
     @Override
-    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
+    public Subscription onHint(String topic, Runnable task) {
         checkOpen();
-        List<GapListener> own = listeners.computeIfAbsent(topic, any -> new ArrayList<>());
-        GapListener added = GapListener.of(listener);
-        own.add(added);
-        return () -> own.remove(added);
+        hintTasks.put(topic, task);
+        return () -> hintTasks.remove(topic, task);
     }
 
     /** It is always empty, because the run's own invariants check the replicas' replies. */
@@ -141,8 +156,16 @@ final class VirtualClient implements UntypedClient {
         return taken;
     }
 
+    /** How many of the taken operations are the program's own. The others are reads of its listeners. */
+    int countOwn(List<RequestedOperation> taken) {
+        int before = eventReads.size();
+        taken.forEach(eventReads::remove);
+        return taken.size() - (before - eventReads.size());
+    }
+
     void answered(List<Reply> replies) {
         replies.forEach(this::answered);
+        runFeeds();
     }
 
     /** Completes a future as the shipped client does. The operation's number in the exception is a dummy. */
@@ -156,15 +179,22 @@ final class VirtualClient implements UntypedClient {
     }
 
     boolean listensTo(String topic) {
-        return listeners.containsKey(topic);
+        return hintTasks.containsKey(topic);
     }
 
-    void heard(TopicEvent event) {
-        List.copyOf(listeners.getOrDefault(event.topic(), List.of())).forEach(listener -> listener.accept(event));
+    void hinted(String topic) {
+        hintTasks.get(topic).forEach(Runnable::run);
+        runFeeds();
     }
 
-    void missed(EventGap gap) {
-        List.copyOf(listeners.getOrDefault(gap.topic(), List.of()))
-                .forEach(listener -> listener.onGap().accept(gap));
+    void wakeListeners() {
+        hintTasks.values().forEach(Runnable::run);
+        runFeeds();
+    }
+
+    private void runFeeds() {
+        while (!feedTasks.isEmpty()) {
+            feedTasks.remove().run();
+        }
     }
 }

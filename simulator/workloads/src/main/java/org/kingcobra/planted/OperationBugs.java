@@ -195,12 +195,12 @@ final class OperationBugs {
     static List<PlantedBug> limits() {
         return List.of(
                 bug(
-                        "gap-one-event-short",
-                        "a subscriber reports one missed event too few",
+                        "listener-forgets-its-position",
+                        "a listener reads from the newest event at each hint",
                         new Edit(
-                                INTERNAL + "client.EventSequencer",
-                                "OptionalLong.of(resume - nextNumber)",
-                                "OptionalLong.of(resume - nextNumber - 1)")),
+                                "org.kingcobra.bft.events.EventFeed",
+                                "read(follower.request())",
+                                "read(follower.requestForNewest())")),
                 bug(
                         "withheld-clock-reported",
                         "a replica notices that its clock has jumped, but still reports the reading",

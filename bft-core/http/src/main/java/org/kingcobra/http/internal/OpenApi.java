@@ -56,8 +56,6 @@ public final class OpenApi {
     /** The data that a stream has beside the service's events and a problem, by the names of their components. */
     private static final ImmutableMap<String, Object> GATEWAY_EVENTS = ImmutableMap.of(
             "GatewayPosition", gatewayEvent("The event 'position'. Only its id counts."),
-            "GatewayGap",
-                    gatewayEvent("The event 'gap'. The events between these two numbers are lost.", "after", "next"),
             "GatewayUndecoded",
                     gatewayEvent("The bytes of an event whose version the gateway could not learn.", "undecoded"));
 
@@ -203,7 +201,7 @@ public final class OpenApi {
                 "tags",
                 List.of(events.get(0).service()),
                 "description",
-                "Several types of events in one order. The service must retain its events.",
+                "Several types of events in one order.",
                 "parameters",
                 parameters,
                 "responses",
@@ -229,7 +227,7 @@ public final class OpenApi {
         return new TreeMap<>(ImmutableMap.of(
                 "200",
                         body(
-                                "The data of an event of the service, or of the gateway's own: position, gap or problem.",
+                                "The data of an event of the service, or of the gateway's own: position or problem.",
                                 HttpApi.EVENT_STREAM,
                                 ImmutableMap.of("anyOf", data)),
                 "410", problem("The id is beyond the service's retention, or belongs to another history.")));

@@ -62,7 +62,7 @@ final class RetainedEventStream {
      * The text of the first page. It is read before the response begins, so a lost position gets a status of its own.
      *
      * @param after a position or {@link #OLDEST}; empty for the events from now on
-     * @throws IllegalArgumentException if the service retains events, and {@code after} is neither
+     * @throws IllegalArgumentException if {@code after} is neither
      * @throws org.kingcobra.bft.RefusedException as {@link EventFollower#next()} does
      */
     String begin(Optional<String> after) throws HttpProblem, InterruptedException {
@@ -73,8 +73,6 @@ final class RetainedEventStream {
         } else if (after.get().contains("-")) {
             follower.seek(EventPosition.parse(after.get()));
         } else {
-            follower.seekToNewest();
-            var unused = firstPage(); // It throws for a service that retains no events, whose ids are plain numbers.
             throw new IllegalArgumentException("expected the id of a retained event, or '" + OLDEST + "'");
         }
         return firstPage();

@@ -13,9 +13,6 @@ import java.util.regex.Pattern;
 
 /** The gateway's own events, in a form that keeps each EventSource library at its position (HTML Standard, 9.2). */
 final class ServerSentEvents {
-    /** The position of a reader that has had no event from a service without a retention. */
-    static final String NOW = "now";
-
     private static final Pattern PATH = Pattern.compile("/[^/]+/events(/[^/]+)?");
     private static final Pattern ID = Pattern.compile("[0-9a-z-]{1,64}");
 

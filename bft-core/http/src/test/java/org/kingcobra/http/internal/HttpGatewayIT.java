@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -237,38 +236,12 @@ class HttpGatewayIT {
     }
 
     @Test
-    void eventsAreStreamedWithTheirNumbersAndAGapIsReported() throws Exception {
+    void aServiceThatDeclaresNoRetentionIsStreamedFromTheDefaultOne() throws Exception {
         serve();
         assertEquals("200 {'amount':'1'}", outcome(add(1)));
+        Iterator<String> lines = open(get("/shelf/events/Added?after=oldest"));
         assertEquals("200 {'amount':'3'}", outcome(add(2)));
-        Awaitility.await()
-                .until(() -> IntStream.range(0, 4)
-                                .mapToLong(replica -> group.status(replica).sequence())
-                                .distinct()
-                                .count()
-                        == 1);
-        try (Stream<String> lines = http.send(
-                        get("/shelf/events/Added").header("Last-Event-ID", "1").build(),
-                        HttpResponse.BodyHandlers.ofLines())
-                .body()) {
-            assertEquals("200 {'amount':'6'}", outcome(add(3)));
-            assertEquals("200 {'amount':'10'}", outcome(add(4)));
-            assertEquals(
-                    List.of(
-                            "event: position",
-                            "id: 1",
-                            "data: {}",
-                            "event: gap",
-                            "data: {'after':'1','next':'3'}",
-                            "id: 3",
-                            "data: {'sku':'tea','amount':3}",
-                            "id: 4",
-                            "data: {'sku':'tea','amount':4}"),
-                    lines.filter(line -> line.length() > 1)
-                            .limit(9)
-                            .map(line -> line.replace('"', '\''))
-                            .toList());
-        }
+        assertEquals("id: 1 | data: {'sku':'tea','amount':1} | id: 2 | data: {'sku':'tea','amount':2}", read(lines, 4));
     }
 
     private Iterator<String> open(HttpRequest.Builder request) throws IOException, InterruptedException {
@@ -330,8 +303,6 @@ class HttpGatewayIT {
         assertEquals("400 INVALID_REQUEST", outcome(get("/till/events/Sold").header("Last-Event-ID", "4")));
         assertEquals("400 INVALID_REQUEST", outcome(get("/till/events")));
         assertEquals("400 INVALID_REQUEST", outcome(get("/till/events?types=Sold,Added")));
-        assertEquals("501 EVENTS_NOT_RETAINED", outcome(get("/shelf/events?types=Added")));
-        assertEquals("501 EVENTS_NOT_RETAINED", outcome(get("/shelf/events/Added?after=oldest")));
     }
 
     @Test
@@ -353,15 +324,12 @@ class HttpGatewayIT {
     @Test
     void aReaderThatResumesWithoutAGroupIsToldInAStreamAndKeepsItsId() throws Exception {
         serve();
-        assertEquals("event: position | id: now | data: {}", read(open(get("/shelf/events/Added")), 3));
-        assertEquals(
-                "event: position | id: now",
-                read(open(get("/shelf/events/Added").header("Last-Event-ID", "now")), 2));
+        assertEquals("event: position | id: 0 | data: {}", read(open(get("/shelf/events/Added")), 3));
         group.close();
         serve();
         assertEquals(
-                "id: now\nevent: problem\ndata: NOT_SENT\n\n",
-                endedStream(get("/shelf/events/Added").header("Last-Event-ID", "now")));
+                "id: 0-0000000000000000\nevent: problem\ndata: NOT_SENT\n\n",
+                endedStream(get("/shelf/events/Added").header("Last-Event-ID", "0-0000000000000000")));
         assertEquals(
                 "id: oldest\nevent: problem\ndata: NOT_SENT\n\n", endedStream(get("/till/events/Sold?after=oldest")));
         assertEquals("503 NOT_SENT", outcome(get("/till/events/Sold")));

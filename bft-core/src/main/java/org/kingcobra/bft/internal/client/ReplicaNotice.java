@@ -20,6 +20,9 @@ public sealed interface ReplicaNotice {
     /** The replica follows another leader than the client assumes, or has just lost the lead. */
     record Leader(LeaderHint hint) implements ReplicaNotice {}
 
+    /** The batch with this sequence has published events of a topic. */
+    record EventHint(String topic, long sequence) implements ReplicaNotice {}
+
     /** The replica will not order an envelope again, so the client must recall its answer. */
     record Spent(SpentEnvelope envelope) implements ReplicaNotice {}
 

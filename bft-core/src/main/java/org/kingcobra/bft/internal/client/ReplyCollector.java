@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.client;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultimap;
 import com.google.protobuf.ByteString;
@@ -33,7 +31,6 @@ public final class ReplyCollector {
     private final Supplier<Configuration> newest;
     private Configuration configuration;
     private GroupSize size;
-    private final boolean sequenceMatters;
     private final IntPredicate trustsLink;
     private final ReceivedAnswers answers;
     private final Contradictions contradictions;
@@ -47,13 +44,11 @@ public final class ReplyCollector {
     private ReplyCollector(
             Supplier<Configuration> newest,
             Function<SignedReply, Decoded<Verified>> verify,
-            boolean sequenceMatters,
             IntPredicate trustsLink) {
         this.trustsLink = trustsLink;
         this.newest = newest;
         this.configuration = newest.get();
         this.size = configuration.size();
-        this.sequenceMatters = sequenceMatters;
         this.answers = new ReceivedAnswers(verify);
         this.contradictions = new Contradictions(configuration, answers);
     }
@@ -65,13 +60,7 @@ public final class ReplyCollector {
      */
     public static ReplyCollector ofReplies(
             Supplier<Configuration> newest, Function<SignedReply, Decoded<Verified>> verify, IntPredicate trustsLink) {
-        return new ReplyCollector(newest, verify, false, trustsLink);
-    }
-
-    /** For copies of an event, which happens at one sequence: the copies must agree on that as well. */
-    public static ReplyCollector ofEvents(
-            Supplier<Configuration> newest, Function<SignedReply, Decoded<Verified>> verify) {
-        return new ReplyCollector(newest, verify, true, replica -> false);
+        return new ReplyCollector(newest, verify, trustsLink);
     }
 
     /** Checks the signature of every answer from now on, also of late ones. */
@@ -133,12 +122,6 @@ public final class ReplyCollector {
         return accepted.map(ReplicaAnswer::leaf);
     }
 
-    /** The sequence of the accepted event. */
-    public long acceptedSequence() {
-        checkArgument(sequenceMatters, "expected events: replicas agree on no sequence of a reply");
-        return accepted.orElseThrow().sequence();
-    }
-
     /**
      * Adds an answer, and returns true if f+1 replicas now agree for the first time. An answer that only asks for a
      * resend does not count.
@@ -151,7 +134,7 @@ public final class ReplyCollector {
         Optional<ReplicaAnswer> added = answers.add(replica, reply);
         if (isAudited) {
             answers.verify(any -> true);
-        } else if (!sequenceMatters && accepted.isEmpty() && !trustsLink.test(replica)) {
+        } else if (accepted.isEmpty() && !trustsLink.test(replica)) {
             answers.verify(own -> own.replica() == replica); // The link may be trusted later, under another key.
         }
         isDisputed = isDisputed || answers.differ();
@@ -254,8 +237,7 @@ public final class ReplyCollector {
         }
         List<ReplicaAnswer> elsewhere = agreeing.stream()
                 .filter(other -> other.sequence() == answer.sequence()
-                        ? !other.position().equals(answer.position())
-                        : sequenceMatters)
+                        && !other.position().equals(answer.position()))
                 .toList();
         boolean knowsMore = elsewhere.isEmpty()
                 && !answer.leaf().equals(leaf)
@@ -265,9 +247,8 @@ public final class ReplyCollector {
         return new Dispute(answer, knowsMore ? agreeing : elsewhere, !knowsMore, hasHeardAll());
     }
 
-    private Predicate<ReplicaAnswer> agreesWith(ReplicaAnswer answer) {
-        return other ->
-                other.leaf().equals(answer.leaf()) && (!sequenceMatters || other.sequence() == answer.sequence());
+    private static Predicate<ReplicaAnswer> agreesWith(ReplicaAnswer answer) {
+        return other -> other.leaf().equals(answer.leaf());
     }
 
     private boolean isSupported(ReplicaAnswer answer, int replicas) {
@@ -314,19 +295,10 @@ public final class ReplyCollector {
         /** One answer that others refute. */
         public record Found(Kind kind, ReplicaKey accused, ReplicaAnswer refuted, List<SignedReply> others) {
             public ReplicaFault fault(OperationId operation) {
-                return fault(Optional.of(operation));
-            }
-
-            /** The fault for an event, which has no operation. */
-            public ReplicaFault fault() {
-                return fault(Optional.empty());
-            }
-
-            private ReplicaFault fault(Optional<OperationId> operation) {
                 List<ByteString> contradictedBy =
                         others.stream().map(SignedReply::toByteString).toList();
                 return new ReplicaFault(
-                        kind, accused, operation, refuted.reply().toByteString(), contradictedBy);
+                        kind, accused, Optional.of(operation), refuted.reply().toByteString(), contradictedBy);
             }
         }
 
@@ -403,7 +375,7 @@ public final class ReplyCollector {
                     .anyMatch(other -> other.position().equals(truth) && contradicts(answer.leaf(), other.leaf()));
         }
 
-        /** Events and malformed answers contradict each other whenever their bytes differ. */
+        /** Malformed answers contradict each other whenever their bytes differ. */
         private static boolean contradicts(ByteString claimed, ByteString accepted) {
             if (claimed.equals(accepted)) {
                 return false;

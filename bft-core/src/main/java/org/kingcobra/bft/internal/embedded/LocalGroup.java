@@ -33,8 +33,6 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
 import org.kingcobra.bft.internal.runtime.ClientWorkers;
-import org.kingcobra.bft.internal.runtime.EventBudget;
-import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
@@ -78,7 +76,6 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     /** The first operation number of a key that this process has not seen. */
     private final long firstNumber;
 
-    private final EventBudget eventBudget = new EventBudget(heap::events);
     private final Map<EventSink, String> subscriptions = new ConcurrentHashMap<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean closed;
@@ -391,11 +388,6 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     }
 
     @Override
-    public EventBudget eventBudget() {
-        return eventBudget;
-    }
-
-    @Override
     public void subscribe(String topic, EventSink sink) {
         synchronized (clients) {
             subscriptions.put(sink, topic);
@@ -404,7 +396,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     }
 
     @Override
-    public void unsubscribe(String topic, ReplySink sink) {
+    public void unsubscribe(String topic, EventSink sink) {
         subscriptions.remove(sink);
         replicas.forEach(replica -> replica.replies().unsubscribe(topic, sink));
     }

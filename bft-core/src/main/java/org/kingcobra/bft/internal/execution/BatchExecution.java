@@ -405,17 +405,16 @@ final class BatchExecution {
     }
 
     private void publish(CommandContext.Publication publication, Envelope cause) {
-        PublishedEvent event = env.state().events.next(publication, sequence);
+        PublishedEvent.Builder event =
+                PublishedEvent.newBuilder().setTopic(publication.topic()).setPayload(publication.payload());
         if (env.services().isGuarded(publication.topic())) {
             // Other clients of this batch see the leaf's hash, and could test guesses. They cannot guess the envelope's
             // signature.
-            event = event.toBuilder()
-                    .setSalt(Digest.hasher()
-                            .add(cause.digest())
-                            .add(events.size())
-                            .digest()
-                            .bytes())
-                    .build();
+            event.setSalt(Digest.hasher()
+                    .add(cause.digest())
+                    .add(events.size())
+                    .digest()
+                    .bytes());
         }
         ByteString leaf = Leaf.newBuilder().setEvent(event).build().toByteString();
         answerBytes += leaf.size();
@@ -424,7 +423,6 @@ final class BatchExecution {
     }
 
     BatchOutcome end() {
-        env.state().events.forgetIfTooMany();
         env.journal().commit();
         answers.addAll(events);
         MerkleTree tree = BatchOutcome.tree(env.state().configurations.chain().groupId(), sequence, answers);

@@ -2,14 +2,8 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
-import com.google.common.io.BaseEncoding;
-import com.google.protobuf.ByteString;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.PartyUsage;
@@ -31,21 +25,17 @@ import org.kingcobra.bft.internal.governance.StorageLimit;
 import org.kingcobra.bft.internal.session.ClientTable;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.wire.AgreedTimeState;
-import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * The executor's own replicated state, such as agreed time, the memberships, the numbers of events and the client
+ * The executor's own replicated state, such as agreed time, the memberships and the client
  * table.
  */
 final class CoreState {
@@ -57,7 +47,6 @@ final class CoreState {
 
     final StateSpace space;
     final ReplicatedCell<AgreedTime> time;
-    final EventNumbers events;
     /** See {@link org.kingcobra.bft.Context#idFloor}. */
     final ReplicatedCell<Long> idFloor;
 
@@ -90,7 +79,6 @@ final class CoreState {
         this.rules = rules;
         int replicaCount = genesis.size().n() + genesis.standbys().size();
         memberships = space.cell("memberships", Memberships.codec(replicaCount), Memberships.first(replicaCount));
-        events = new EventNumbers(space);
         idFloor = space.cell("id-floor", Codec.LONG, 0L);
         clients = space.add("clients", new ClientTable(genesis.replicas(), rules));
         // Nothing changes in a group without an authority, so its state leaves these collections out.
@@ -120,7 +108,7 @@ final class CoreState {
     }
 
     /**
-     * Takes over the state that outlives a group: its time, its convictions, the numbers of its events, its client policy, its
+     * Takes over the state that outlives a group: its time, its convictions, its client policy, its
      * Java release and its services' versions. The replicas, their announcements and the clients' results stay behind.
      *
      * @param lastOperation no client of the old group has used a higher number, so none up to it is ever executed here
@@ -130,8 +118,6 @@ final class CoreState {
     void inherit(CoreState old, long lastOperation, long clockMicros) {
         idFloor.set(clockMicros > old.idFloor.get() ? clockMicros : old.idFloor.get() + ID_GAP);
         time.set(old.time.get().withClocks(time.get().clocks()));
-        old.events.topics.view().forEach(events.topics::put);
-        events.highestForgotten.set(old.events.highestForgotten.get());
         permits.inherit(old.permits);
         parties.inherit(old.parties);
         permitted.inherit(old.permitted);
@@ -232,81 +218,5 @@ final class CoreState {
                             state.getNowMicros(),
                             state.getOutageMicros());
                 });
-    }
-
-    /**
-     * Numbers the events of each topic, so that a subscriber notices a gap. With too many topics, the half that was
-     * idle for longest is forgotten. A topic without a count continues above all forgotten numbers, and its first event
-     * is marked as the first. No client pays for these counts, so a long topic is kept as a short hash.
-     */
-    static final class EventNumbers {
-        static final int TOPICS_MAX = 1 << 16;
-        private static final int PLAIN_CHARACTERS_MAX = 16;
-
-        /** In Base64 a hash is longer than any plain topic, so it equals none. */
-        private static final int HASH_BYTES = 15;
-
-        private record Count(long number, long sequence) {
-            static final Codec<Count> CODEC = new Codec<>() {
-                @Override
-                public ByteString encode(Count value) {
-                    return LONG.encode(value.number).concat(LONG.encode(value.sequence));
-                }
-
-                @Override
-                public Count decode(ByteString bytes) throws MalformedStateException {
-                    if (bytes.size() != 2 * Long.BYTES) {
-                        throw new MalformedStateException("expected two numbers, got " + bytes.size() + " bytes");
-                    }
-                    return new Count(
-                            LONG.decode(bytes.substring(0, Long.BYTES)), LONG.decode(bytes.substring(Long.BYTES)));
-                }
-            };
-        }
-
-        private final ReplicatedMap<String, Count> topics;
-        private final ReplicatedCell<Long> highestForgotten;
-
-        EventNumbers(StateSpace space) {
-            topics = space.map("events", Codec.STRING, Count.CODEC);
-            highestForgotten = space.cell("events-forgotten", Codec.LONG, 0L);
-        }
-
-        /** The next event of a topic, published in the batch of a sequence. */
-        PublishedEvent next(CommandContext.Publication publication, long sequence) {
-            String key = keyOf(publication.topic());
-            Optional<Count> last = topics.get(key);
-            long number = last.map(Count::number).orElseGet(highestForgotten::get) + 1;
-            topics.put(key, new Count(number, sequence));
-            return PublishedEvent.newBuilder()
-                    .setTopic(publication.topic())
-                    .setNumber(number)
-                    .setFirst(last.isEmpty())
-                    .setPayload(publication.payload())
-                    .build();
-        }
-
-        private static String keyOf(String topic) {
-            if (topic.length() <= PLAIN_CHARACTERS_MAX) {
-                return topic;
-            }
-            ByteString hash = Digest.of(ByteString.copyFromUtf8(topic)).bytes();
-            return BaseEncoding.base64().encode(hash.toByteArray(), 0, HASH_BYTES);
-        }
-
-        void forgetIfTooMany() {
-            if (topics.size() <= TOPICS_MAX) {
-                return;
-            }
-            List<Map.Entry<String, Count>> unusedForLongest = topics.view().entrySet().stream()
-                    .sorted(Comparator.comparingLong(topic -> topic.getValue().sequence()))
-                    .limit(topics.size() - TOPICS_MAX / 2)
-                    .collect(ImmutableList.toImmutableList());
-            for (Map.Entry<String, Count> topic : unusedForLongest) {
-                highestForgotten.set(
-                        Math.max(highestForgotten.get(), topic.getValue().number()));
-                topics.remove(topic.getKey());
-            }
-        }
     }
 }

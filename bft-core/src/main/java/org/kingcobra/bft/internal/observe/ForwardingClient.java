@@ -17,8 +17,13 @@ public abstract class ForwardingClient implements UntypedClient {
     }
 
     @Override
-    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-        return delegate.subscribe(topic, listener);
+    public <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
+        return delegate.on(type, subject, listener);
+    }
+
+    @Override
+    public Subscription onHint(String topic, Runnable task) {
+        return delegate.onHint(topic, task);
     }
 
     @Override

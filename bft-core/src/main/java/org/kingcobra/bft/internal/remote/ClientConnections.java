@@ -32,7 +32,7 @@ import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
-import org.kingcobra.bft.internal.wire.LinkEvent;
+import org.kingcobra.bft.internal.wire.LinkEventHint;
 import org.kingcobra.bft.internal.wire.LinkRead;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
@@ -94,7 +94,7 @@ final class ClientConnections {
         volatile Connection connection;
         final ArrayDeque<Connection> connections = new ArrayDeque<>();
         final ReplySink sink;
-        final Map<String, ReplySink> topics = new HashMap<>();
+        final Map<String, TopicSink> topics = new HashMap<>();
         final Set<ReplicaFault> sentProofs = new HashSet<>();
         long configuration;
         volatile boolean isPermitted;
@@ -138,7 +138,7 @@ final class ClientConnections {
         }
     }
 
-    /** Sends the events of one topic as frames. */
+    /** Sends the hints at one topic as frames. */
     private record TopicSink(ConnectedClient connected, String topic) implements GroupAccess.EventSink {
         @Override
         public ClientId reader() {
@@ -146,13 +146,13 @@ final class ClientConnections {
         }
 
         @Override
-        public void receive(int replica, SignedReply reply) {
+        public void receive(int replica, ReplicaNotice.EventHint hint) {
             if (connected.isPermitted) {
                 connected.connection.send(
-                        FrameKind.EVENT,
-                        LinkEvent.newBuilder()
+                        FrameKind.EVENT_HINT,
+                        LinkEventHint.newBuilder()
                                 .setTopic(topic)
-                                .setReply(reply)
+                                .setSequence(hint.sequence())
                                 .build()
                                 .toByteString());
             }
@@ -365,7 +365,7 @@ final class ClientConnections {
         }
     }
 
-    /** Events go to permitted clients only. The node itself checks commands and reads. */
+    /** Hints go to permitted clients only. The node itself checks commands and reads. */
     private void checkPermissions(List<ConnectedClient> some) {
         if (some.isEmpty()) {
             return;
@@ -390,7 +390,7 @@ final class ClientConnections {
     }
 
     private void unsubscribe(ConnectedClient connected, String topic) {
-        ReplySink sink = connected.topics.remove(topic);
+        TopicSink sink = connected.topics.remove(topic);
         if (sink != null) {
             subscriptions.remove(connected.account);
             replica.replies().unsubscribe(topic, sink);

@@ -219,7 +219,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         if (firstFree == 0) {
             awaitConnected();
         } else if (!wasIdAsked && !isClosed && id.result().equals(key)) {
-            awaitSubscribed();
+            awaitProbe();
         }
         wasIdAsked = true;
         return id.result();
@@ -436,9 +436,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 "");
     }
 
-    /** If the replicas are out of reach, the subscription begins when they are back. */
-    @Override
-    public void awaitSubscribed() {
+    /** Waits until the replicas have answered a new probe, or until the timeout. */
+    private void awaitProbe() {
         long probe = probe();
         await(timeout, () -> {
             Configuration newest = configurations().newest();

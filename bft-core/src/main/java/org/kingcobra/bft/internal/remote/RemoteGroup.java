@@ -17,26 +17,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.client.ReplicaNotice.EventHint;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
 import org.kingcobra.bft.internal.runtime.ClientWorkers;
-import org.kingcobra.bft.internal.runtime.EventBudget;
-import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.util.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.FrameKind;
-import org.kingcobra.bft.internal.wire.LinkEvent;
+import org.kingcobra.bft.internal.wire.LinkEventHint;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -52,9 +50,6 @@ import org.slf4j.LoggerFactory;
 
 /** A group as one {@link GroupClient} sees it through a transport: in an application, or in a replica. */
 abstract class RemoteGroup extends ClientRuntime {
-    /** All remote clients of a process share it. */
-    private static final EventBudget EVENT_BUDGET = new EventBudget(HeapShares.ofThisMachine(1)::events);
-
     private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
 
     final GroupConfig config;
@@ -63,7 +58,7 @@ abstract class RemoteGroup extends ClientRuntime {
 
     private final Map<Integer, Long> sequences = new ConcurrentHashMap<>();
     private final Map<ClientId, Long> agreedTimes = new ConcurrentHashMap<>();
-    private final Map<String, Set<ReplySink>> topics = new ConcurrentHashMap<>();
+    private final Map<String, Set<EventSink>> topics = new ConcurrentHashMap<>();
     private final Map<ClientId, ReplicaFault> proofs = new ConcurrentHashMap<>();
     private volatile ConfigurationChain chain;
     private volatile SortedMap<Integer, Transport.Route> routes = new TreeMap<>();
@@ -155,26 +150,12 @@ abstract class RemoteGroup extends ClientRuntime {
         synchronized (topics) {
             topics.keySet().forEach(topic -> send(replicaId, FrameKind.SUBSCRIBE, ByteString.copyFromUtf8(topic)));
         }
-        sinks().forEach(sink -> sink.linked(replicaId));
+        client.ifPresent(own -> own.linked(replicaId));
     }
 
-    private Stream<ReplySink> sinks() {
-        return Stream.concat(client.stream(), topics.values().stream().flatMap(Set::stream));
-    }
-
-    /** Runs the task when the client and its subscriptions have processed the replies so far. */
+    /** Runs the task when the client has processed the replies so far. */
     final void afterReplies(Runnable task) {
-        AtomicInteger left = new AtomicInteger(1);
-        Runnable done = () -> {
-            if (left.decrementAndGet() == 0) {
-                task.run();
-            }
-        };
-        sinks().forEach(sink -> {
-            left.incrementAndGet();
-            sink.afterReplies(done);
-        });
-        done.run();
+        client.ifPresentOrElse(own -> own.afterReplies(task), task);
     }
 
     final void receive(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
@@ -193,10 +174,10 @@ abstract class RemoteGroup extends ClientRuntime {
                 case READ_REPLY -> receiver.notice(replicaId, LinkCodec.readReply(payload));
                 case RELAY_REPLY ->
                     receiver.relayed(replicaId, BoundedProtoParser.parse(LinkRelayReply.getDefaultInstance(), payload));
-                case EVENT -> {
-                    LinkEvent event = BoundedProtoParser.parse(LinkEvent.getDefaultInstance(), payload);
-                    topics.getOrDefault(event.getTopic(), Set.of())
-                            .forEach(sink -> sink.receive(replicaId, event.getReply()));
+                case EVENT_HINT -> {
+                    LinkEventHint sent = BoundedProtoParser.parse(LinkEventHint.getDefaultInstance(), payload);
+                    EventHint hint = new EventHint(sent.getTopic(), sent.getSequence());
+                    topics.getOrDefault(hint.topic(), Set.of()).forEach(sink -> sink.receive(replicaId, hint));
                 }
                 default -> throw LinkCodec.unexpected(kind);
             }
@@ -313,9 +294,9 @@ abstract class RemoteGroup extends ClientRuntime {
     }
 
     @Override
-    public void unsubscribe(String topic, ReplySink sink) {
+    public void unsubscribe(String topic, EventSink sink) {
         synchronized (topics) {
-            Set<ReplySink> sinks = topics.get(topic);
+            Set<EventSink> sinks = topics.get(topic);
             if (sinks != null && sinks.remove(sink) && sinks.isEmpty()) {
                 topics.remove(topic);
                 broadcast(FrameKind.UNSUBSCRIBE, ByteString.copyFromUtf8(topic));
@@ -346,10 +327,5 @@ abstract class RemoteGroup extends ClientRuntime {
     @Override
     public long pastBytesMax() {
         return heap.past(ClientThreads.users());
-    }
-
-    @Override
-    public EventBudget eventBudget() {
-        return EVENT_BUDGET;
     }
 }

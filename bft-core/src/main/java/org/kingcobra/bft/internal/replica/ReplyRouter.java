@@ -3,9 +3,11 @@ package org.kingcobra.bft.internal.replica;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
@@ -32,10 +34,13 @@ public final class ReplyRouter {
 
     /** The links to the clients. */
     public interface Out {
-        /** Sends an answer to its client, or an event to its subscribers. The first call of a supplier signs its batch. */
+        /** Sends an answer to its client. The first call of a supplier signs its batch. */
         void answer(BatchOutcome.Answer answer, Supplier<SignedReply> reply);
 
         void hint(ClientInstance client, LeaderHint hint);
+
+        /** Tells the subscribers of a topic that the batch with this sequence has events for them. */
+        void hintAtEvents(String topic, long sequence);
     }
 
     /** A request whose envelope is not executed yet. It has asked for an answer, unless it came only to be proposed. */
@@ -108,7 +113,7 @@ public final class ReplyRouter {
     }
 
     /**
-     * On an executed batch: send its events, and each answer for which this replica is named or was asked. All replicas
+     * On an executed batch: send each answer for which this replica is named or was asked, and a hint for each topic. All replicas
      * send an answer that repeats results, or whose envelope stays pending.
      *
      * @param attestation the statement about the batch that this replica signs, once and only if somebody gets an answer
@@ -117,9 +122,14 @@ public final class ReplyRouter {
         Supplier<ByteString> signature = Lazy.of(() -> SignedReplies.sign(identity, attestation));
         Map<ByteString, EnvelopeHeader> routed = routed(batch, execution);
         List<ReplyCache.Kept> kept = new ArrayList<>(routed.size());
+        Set<String> topics = new LinkedHashSet<>();
         for (int i = 0; i < execution.leaves().size(); i++) {
             int leaf = i;
             BatchOutcome.Answer answer = execution.leaves().get(leaf);
+            if (answer.topic().isPresent()) {
+                topics.add(answer.topic().get());
+                continue;
+            }
             Supplier<SignedReply> reply = () -> SignedReplies.reply(execution, leaf, attestation, signature.get());
             EnvelopeHeader header = routed.get(answer.request());
             if (header == null) {
@@ -137,6 +147,7 @@ public final class ReplyRouter {
         }
         routed.keySet().forEach(digest -> requests.remove(new Digest(digest)));
         answers.add(execution, kept);
+        topics.forEach(topic -> out.hintAtEvents(topic, execution.sequence()));
     }
 
     /** The batch's finished envelopes that went to the leader alone, by digest. */

@@ -106,9 +106,6 @@ public interface GroupAccess {
     /** One client's memory limit for envelopes that were answered or have timed out. */
     long pastBytesMax();
 
-    /** The memory that the subscriptions share. */
-    EventBudget eventBudget();
-
     void later(Runnable task, long delayNanos);
 
     /** Has {@link GroupClient#onTimer} called periodically, while a client awaits anything. */
@@ -127,10 +124,7 @@ public interface GroupAccess {
     /** An operation has expired, so {@link #freshOperation} may be below a watermark. */
     default void refreshNumber() {}
 
-    /** Waits until the replicas know the subscriptions so far. */
-    default void awaitSubscribed() {}
-
-    void unsubscribe(String topic, ReplySink sink);
+    void unsubscribe(String topic, EventSink sink);
 
     void detach(GroupClient client);
 
@@ -142,24 +136,18 @@ public interface GroupAccess {
     interface ReplySink {
         void receive(int replica, SignedReply reply);
 
-        /** Only clients get notices; subscriptions do not. */
+        /** An unsigned message of a replica. */
         default void notice(int replica, ReplicaNotice notice) {}
 
         /** A verdict or an answer for an envelope that this client has offered to relay. */
         default void relayed(int replica, LinkRelayReply reply) {}
-
-        /** The link to a replica is new, so earlier messages in both directions may be lost. */
-        default void linked(int replica) {}
-
-        /** Runs a task when the replies so far are processed. */
-        default void afterReplies(Runnable task) {
-            task.run();
-        }
     }
 
-    /** Receives the events of one topic that its client may read. */
-    interface EventSink extends ReplySink {
+    /** Receives the hints at one topic that its client may read. It is called on the replica's thread, and must not block. */
+    interface EventSink {
         ClientId reader();
+
+        void receive(int replica, ReplicaNotice.EventHint hint);
     }
 
     /** Whether the replicas refuse this client's connections, because its party is suspended. */

@@ -81,11 +81,6 @@ public record HeapShares(long heapBytes, int replicas) {
         return heapBytes / 32 / Math.max(1, clients);
     }
 
-    /** The limit of an {@link EventBudget}. */
-    public long events() {
-        return heapBytes / 32;
-    }
-
     /**
      * A memory budget for the unanswered operations of a group's clients. While it is exhausted, callers wait in order
      * of arrival. An operation that exceeds the whole budget is admitted alone.

@@ -36,7 +36,7 @@ public interface Links {
     /** A request to one replica, from a client or from a replica's own client. */
     void request(int to, ByteString envelope);
 
-    /** A replica's signed reply to a client, or its event for a subscriber. */
+    /** A replica's signed reply to a client. */
     default void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
         client.accept(reply);
     }

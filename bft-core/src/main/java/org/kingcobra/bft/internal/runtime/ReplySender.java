@@ -21,7 +21,6 @@ import org.kingcobra.bft.internal.replica.RelayOffers;
 import org.kingcobra.bft.internal.replica.ReplyRouter;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
-import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -98,7 +97,6 @@ public final class ReplySender implements ReplyRouter.Out {
 
     /** Called on the replica's thread. */
     public void send(DecidedBatch batch, BatchOutcome execution, BatchExecutor state) {
-        fanOut.beginBatch(RunningReplica.nowMicros());
         after = Optional.of(state);
         putOff = Optional.of(execution.waitingOn());
         router.onExecuted(batch, execution, SignedReplies.attestation(genesis, historyId, replica, execution));
@@ -115,12 +113,16 @@ public final class ReplySender implements ReplyRouter.Out {
             LinkRelayReply.Builder relayed = LinkRelayReply.newBuilder().setDigest(answer.request());
             links.answer(replica, reply.get(), received -> toRelay(relay, relayed.setAnswer(received)));
         }
-        answer.topic().filter(subscribers::containsKey).ifPresent(topic -> {
-            Supplier<SignedReply> event = Lazy.of(reply);
-            fanOut.receivers(
-                            topic, answer.leaf().size(), subscribers.getOrDefault(topic, Set.of()), after.orElseThrow())
-                    .forEach(sink -> send(sink, event.get()));
-        });
+    }
+
+    @Override
+    public void hintAtEvents(String topic, long sequence) {
+        Set<GroupAccess.EventSink> sinks = subscribers.get(topic);
+        if (sinks != null) {
+            ReplicaNotice.EventHint hint = new ReplicaNotice.EventHint(topic, sequence);
+            fanOut.receivers(topic, sinks, after.orElseThrow(), RunningReplica.nowMicros())
+                    .forEach(sink -> links.notice(replica, hint, received -> sink.receive(replica, hint)));
+        }
     }
 
     @Override
@@ -201,7 +203,7 @@ public final class ReplySender implements ReplyRouter.Out {
         });
     }
 
-    public void unsubscribe(String topic, ReplySink sink) {
+    public void unsubscribe(String topic, GroupAccess.EventSink sink) {
         subscribers.computeIfPresent(topic, (unused, sinks) -> {
             sinks.remove(sink);
             return sinks.isEmpty() ? null : sinks;

@@ -109,9 +109,9 @@ public class UserClient implements UntypedClient, Relay.Source {
     }
 
     @Override
-    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
+    public <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
         throw new UnsupportedOperationException(
-                "replicas push events only to the key of a connection: read this user's events with an EventFollower");
+                "replicas send hints only to the key of a connection: read this user's events with an EventFollower");
     }
 
     @Override

@@ -43,6 +43,9 @@ public enum CoreReason implements Reason {
 
     // Storage and events
     UNDECLARED_EVENTS("{0} declares none of these events: declare them with service.event(...)"),
+    NO_SINGLE_PUBLISHER(
+            "expected one active service that declares this event, found {0}: declare it with service.event(...), or"
+                    + " name the service in an EventFollower"),
     REQUEST_IDS_FULL(
             "this account's request ids fill its share of the storage: repeat the command later, under the same id,"
                     + " or change requestIdBytes or requestIdSeconds with kingcobra govern set"),

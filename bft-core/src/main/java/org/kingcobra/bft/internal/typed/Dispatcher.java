@@ -81,6 +81,9 @@ public interface Dispatcher extends RequestTarget, ServiceAdapter {
     /** Whether the service lets this client read the events of a topic now. */
     boolean mayRead(Requester reader, String topic);
 
+    /** Whether the active version declares an event of this name. */
+    boolean publishes(String event);
+
     /** Passes an event that any service has {@link Context#broadcast} to its listeners. */
     void hear(Object event, Ordered cause, Context context);
 

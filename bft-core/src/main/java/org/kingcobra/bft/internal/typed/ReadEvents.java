@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The query for one page of a service's retained events. It names topics as a subscription does, so it reaches no event that
- * its client could not have subscribed to. A topic from {@link #allSubjectsOf} stands for all such topics of one type. The answer to an ordered read is replicated state, so these records never change.
+ * The query for one page of a service's retained events. A topic is the name of an event's type, with its subject.
+ * A topic from {@link #allSubjectsOf} stands for all topics of one type that the client may read.
+ * The answer to an ordered read is replicated state, so these records never change.
  *
  * @param after counts only with {@link Start#POSITION}
  * @param hashes of the client's type of each topic, as {@code RecordCodec.hashes()} has them; may be shorter than the topics
@@ -93,6 +94,11 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
     public static String subjectOf(String topic) {
         int slash = topic.indexOf('/');
         return slash < 0 ? "" : topic.substring(slash + 1);
+    }
+
+    /** In place of a service's name, this stands for the one service that publishes a type. No service has such a name. */
+    public static String publisherOf(String event) {
+        return "the publisher of " + event;
     }
 
     /** The name under which the query travels to a service. No class has such a name. */

@@ -77,26 +77,10 @@ public final class Replies {
         return Leaf.newBuilder().setReply(reply).build().toByteString();
     }
 
-    public static ByteString event(String topic, long number, String payload) {
-        return event(topic, number, ByteString.copyFromUtf8(payload));
-    }
-
-    public static ByteString event(String topic, long number, ByteString payload) {
+    public static ByteString event(String topic, String payload) {
         PublishedEvent event = PublishedEvent.newBuilder()
                 .setTopic(topic)
-                .setNumber(number)
-                .setPayload(payload)
-                .build();
-        return Leaf.newBuilder().setEvent(event).build().toByteString();
-    }
-
-    /** An event before which none is missing. */
-    public static ByteString first(String topic, long number, ByteString payload) {
-        PublishedEvent event = PublishedEvent.newBuilder()
-                .setTopic(topic)
-                .setNumber(number)
-                .setPayload(payload)
-                .setFirst(true)
+                .setPayload(ByteString.copyFromUtf8(payload))
                 .build();
         return Leaf.newBuilder().setEvent(event).build().toByteString();
     }

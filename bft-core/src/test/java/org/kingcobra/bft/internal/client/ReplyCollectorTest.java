@@ -28,8 +28,6 @@ class ReplyCollectorTest {
 
     private final ReplyCollector replies = ReplyCollector.ofReplies(
             () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
-    private final ReplyCollector events =
-            ReplyCollector.ofEvents(() -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify);
 
     @Test
     void equalAnswersOfFPlusOneReplicasAreAcceptedOnce() {
@@ -116,14 +114,6 @@ class ReplyCollectorTest {
     void answersAgreeAlthoughACopyOfTheEnvelopeWasOrderedElsewhere() {
         replies.add(0, signed(0, 1, TRUTH));
         assertTrue(replies.add(1, signed(1, 2, TRUTH)));
-    }
-
-    @Test
-    void copiesOfAnEventMustAgreeOnItsSequence() {
-        events.add(0, signed(0, 9, TRUTH));
-        assertFalse(events.add(1, signed(1, 1, TRUTH)));
-        assertTrue(events.add(2, signed(2, 1, TRUTH)));
-        assertEquals(1, events.acceptedSequence());
     }
 
     @Test

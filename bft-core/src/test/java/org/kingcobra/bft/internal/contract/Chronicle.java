@@ -10,6 +10,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.untyped.Mounts;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
@@ -21,6 +22,17 @@ public final class Chronicle implements Service {
     public static final int TAG = 3;
     public static final String TOPIC = "chronicle";
     public static final Mount MOUNT = Mounts.of(TAG, "chronicle", Chronicle::new);
+
+    /** A second service, which passes each line on to clients as {@link Appended}. */
+    public static final Mount EVENTS = Services.mount("lines", service -> {
+        service.event(Appended.class);
+        service.on(Line.class, (line, call) -> call.publish(new Appended(line.text())));
+        return new Object();
+    });
+
+    public record Appended(String text) {}
+
+    private record Line(String text) {}
 
     private final ReplicatedMap<Long, String> lines;
 
@@ -88,6 +100,7 @@ public final class Chronicle implements Service {
         long place = lines.size();
         lines.put(place, line);
         context.publish(TOPIC, ByteString.copyFromUtf8(line));
+        context.broadcast(new Line(line));
         return Reply.done(Long.toString(place));
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.contract;
 
+import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import org.awaitility.Awaitility;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -43,7 +45,7 @@ public final class ContractGroup implements AutoCloseable {
         this(n, options, UnaryOperator.identity());
     }
 
-    public ContractGroup(int n, GroupOptions options, UnaryOperator<Links> links) {
+    public ContractGroup(int n, GroupOptions options, UnaryOperator<Links> links, Mount... others) {
         GroupOptions known = options.folder().isPresent() // The genesis identifies the group.
                 ? options
                 : options.withGenesis(
@@ -53,7 +55,7 @@ public final class ContractGroup implements AutoCloseable {
                 n,
                 known.withManualClock(() -> Instant.EPOCH.plus(clockMicros.get(), ChronoUnit.MICROS)),
                 links,
-                Chronicle.MOUNT);
+                ObjectArrays.concat(Chronicle.MOUNT, others));
     }
 
     public static Identity replica(int replicaId) {

@@ -83,23 +83,6 @@ public final class FalseAnswers {
         };
     }
 
-    /** Falsifies the payload of every second event, and the number of the others. */
-    static FaultyAnswers inEvents(int faulty) {
-        return (replica, leaf) -> {
-            Leaf.Builder told = parse(leaf);
-            if (replica != faulty || !told.hasEvent()) {
-                return leaf;
-            }
-            long number = told.getEvent().getNumber();
-            if (number % 2 == 0) {
-                told.getEventBuilder().setPayload(ByteString.copyFromUtf8("a lie"));
-            } else {
-                told.getEventBuilder().setNumber(number + 1);
-            }
-            return told.build().toByteString();
-        };
-    }
-
     private static Leaf.Builder parse(ByteString leaf) {
         try {
             return Leaf.parseFrom(leaf).toBuilder();

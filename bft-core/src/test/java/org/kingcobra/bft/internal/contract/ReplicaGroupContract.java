@@ -16,13 +16,14 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.CoreStatus;
@@ -33,11 +34,15 @@ import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.contract.ContractGroup.Heard;
 import org.kingcobra.bft.internal.embedded.LocalGroup;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants;
@@ -311,37 +316,63 @@ public abstract class ReplicaGroupContract extends CallersContract {
     }
 
     @Test
-    void eventsArriveInOrderAndTrueAlthoughOneReplicaFalsifiesThem() {
-        List<TopicEvent> heard = new CopyOnWriteArrayList<>();
-        try (ContractGroup contract = start(engine(), FalseAnswers.inEvents(0));
-                Client client = contract.client();
-                var subscription = client.subscribe(Chronicle.TOPIC, heard::add)) {
-            for (int i = 0; i < OPERATIONS; i++) {
-                untyped(client).execute(Chronicle.TAG, Chronicle.line("line " + i));
-            }
-            if (contract.f() == 0) {
-                declined(contract, "with f = 0 falsified events are believed");
-                return;
-            }
-            Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> heard.size() == OPERATIONS);
-            for (int i = 0; i < OPERATIONS; i++) {
-                assertEquals(i + 1, heard.get(i).number());
-                assertEquals("line " + i, heard.get(i).payload().toStringUtf8());
-            }
-            assertTrue(subscription != null);
+    @Tag("full")
+    void eventsArriveInOrderAndTrueAlthoughOneReplicaFalsifiesThemAndAllHintsAreLost() {
+        List<String> lines = IntStream.range(0, OPERATIONS).mapToObj(i -> "line " + i).toList();
+        List<String> heard = new CopyOnWriteArrayList<>();
+        try (ContractGroup contract =
+                        new ContractGroup(replicas(), engine(), this::falsifyingAndWithoutHints, Chronicle.EVENTS);
+                Client client = contract.client()) {
+            client.on(Chronicle.Appended.class, event -> heard.add(event.text()));
+            lines.forEach(line -> untyped(client).execute(Chronicle.TAG, Chronicle.line(line)));
+            Awaitility.await().atMost(ContractGroup.TIMEOUT).until(() -> heard.size() >= OPERATIONS);
+            assertEquals(lines, heard);
         }
+    }
+
+    /** Replica 0 falsifies its answers to ordered and to unordered reads, unless the group tolerates no fault. */
+    private Links falsifyingAndWithoutHints(Links direct) {
+        int faulty = replicas() < 4 ? -1 : 0;
+        Links signed = FaultyAnswers.links(FalseAnswers.inReplies(faulty)).apply(direct);
+        return new Links() {
+            @Override
+            public void send(int from, int to, Topic topic, ByteString message) {
+                direct.send(from, to, topic, message);
+            }
+
+            @Override
+            public void request(int to, ByteString envelope) {
+                direct.request(to, envelope);
+            }
+
+            @Override
+            public void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
+                signed.answer(from, reply, client);
+            }
+
+            @Override
+            public void notice(int from, ReplicaNotice notice, Consumer<ReplicaNotice> client) {
+                if (from == faulty && notice instanceof ReplicaNotice.ReadReply read) {
+                    client.accept(new ReplicaNotice.ReadReply(
+                            read.number(), ReadResponse.of(read.answer().mark(), ByteString.copyFromUtf8("a lie"))));
+                } else if (!(notice instanceof ReplicaNotice.EventHint)) {
+                    client.accept(notice);
+                }
+            }
+        };
     }
 
     @Test
     void listenersMayWaitForRepliesThemselves() {
         List<Reply> answers = new CopyOnWriteArrayList<>();
         List<Client.Subscription> subscriptions = new ArrayList<>();
-        try (ContractGroup contract = start();
+        try (ContractGroup contract =
+                        new ContractGroup(replicas(), engine(), UnaryOperator.identity(), Chronicle.EVENTS);
                 Client asking = contract.client();
                 Client telling = contract.client()) {
             for (int i = 0; i < 4; i++) {
                 AtomicBoolean told = new AtomicBoolean();
-                subscriptions.add(asking.subscribe(Chronicle.TOPIC, event -> {
+                subscriptions.add(asking.on(Chronicle.Appended.class, event -> {
                     if (told.compareAndSet(false, true)) {
                         answers.add(untyped(asking).execute(Chronicle.TAG, Chronicle.line("heard")));
                     }

@@ -20,7 +20,6 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Status;
-import org.kingcobra.bft.internal.execution.CoreState.EventNumbers;
 import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -147,31 +146,12 @@ class BatchExecutorTest {
     }
 
     @Test
-    void publishedEventsAreNumberedWithinTheirTopic() {
+    void publishedEventsAreRecordedInOrder() {
         harness.execute(ALICE, Notes.TAG, text("buy milk"));
         harness.execute(ALICE, Notes.TAG, text("buy eggs"));
         assertEquals(
-                List.of(1L, 2L), harness.events().stream().map(e -> e.number()).toList());
-    }
-
-    /** Otherwise every topic that a client invents would be kept for ever. */
-    @Test
-    void idleTopicsAreForgottenAndTheirNumbersContinue() {
-        harness.execute(ALICE, Notes.TAG, text("buy milk"));
-        harness.execute(ALICE, Notes.TAG, text("buy eggs"));
-        for (int batch = 0; batch * 4_096 <= EventNumbers.TOPICS_MAX; batch++) {
-            harness.execute(ALICE, Notes.TAG, text("many topics " + batch));
-        }
-        harness.execute(ALICE, Notes.TAG, text("buy milk"));
-        List<Long> numbers = harness.events().stream()
-                .filter(event -> event.topic().equals("notes"))
-                .map(event -> event.number())
-                .toList();
-        assertEquals(List.of(1L, 2L, 3L), numbers);
-        long bytes = harness.unwrap(BatchExecutor.class).snapshot().pages().stream()
-                .mapToLong(page -> page.bytes().size())
-                .sum();
-        assertTrue(bytes < 70 * EventNumbers.TOPICS_MAX);
+                List.of(text("buy milk"), text("buy eggs")),
+                harness.events().stream().map(e -> e.payload()).toList());
     }
 
     @Test
@@ -282,12 +262,6 @@ class BatchExecutorTest {
             }
             if (text.equals("news")) {
                 context.publish("news", LONG.concat(LONG));
-                return Reply.DONE;
-            }
-            if (text.startsWith("many topics")) {
-                for (int i = 0; i < 4_096; i++) {
-                    context.publish(text + i, ByteString.EMPTY);
-                }
                 return Reply.DONE;
             }
             notes.put(command.sequence(), text);

@@ -400,16 +400,15 @@ class HostilePartyTest {
     }
 
     @Test
-    void aPartysFurtherCopiesOfAnEventShareOneRate() {
+    void aPartysFurtherHintsAtAnEventShareOneRate() {
         ClientId eve = newClient("delta").id();
         ClientId clerk = newClient("acme").id();
         List<ClientId> subscribers = new ArrayList<>(Collections.nCopies(20_000, eve));
         subscribers.addAll(List.of(clerk, clerk));
         EventFanOut<ClientId> fanOut = new EventFanOut<>(key -> key);
         for (long nowMicros : List.of(0L, 1_000_000L)) {
-            fanOut.beginBatch(nowMicros);
-            assertEquals(11, fanOut.receivers("topic", 0, subscribers, executor).size() / 1_000);
-            assertEquals(List.of(eve, clerk, clerk), fanOut.receivers("topic", 0, subscribers, executor));
+            assertEquals(11, fanOut.receivers("topic", subscribers, executor, nowMicros).size() / 1_000);
+            assertEquals(List.of(eve, clerk, clerk), fanOut.receivers("topic", subscribers, executor, nowMicros));
         }
     }
 

@@ -210,7 +210,7 @@ class FollowEventsIT {
         return Reflection.newProxy(UntypedClient.class, (proxy, method, arguments) -> {
             reads.addAndGet(method.getName().equals("submitRead") ? 1 : 0);
             try {
-                return method.getName().equals("subscribe")
+                return method.getName().equals("onHint")
                         ? (Client.Subscription) () -> {}
                         : method.invoke(client, arguments);
             } catch (InvocationTargetException e) {

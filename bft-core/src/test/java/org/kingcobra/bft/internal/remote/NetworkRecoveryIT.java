@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
@@ -51,11 +52,11 @@ class NetworkRecoveryIT {
         var unusedScheme = Ed25519.fastest(); // Its provider starts a thread of its own.
         List<Thread> before = ContractSupport.threads();
         try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
+            group.mounts.add(Chronicle.EVENTS);
             group.start(0, 1, 2);
             Client client = group.client(Identities.generate());
             List<String> events = new CopyOnWriteArrayList<>();
-            var unused = client.subscribe(
-                    Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
+            var unused = client.on(Chronicle.Appended.class, event -> events.add(event.text()));
             assertEquals(0, append(client, "three"));
             group.start(3);
             assertEquals(false, group.server(3).endpoint.replica.inspectNode(ReplicaNode::isLaterIncarnation));
@@ -78,6 +79,7 @@ class NetworkRecoveryIT {
             assertEquals("2", pending.join().text());
             assertEquals("3", untyped(client).read(Chronicle.TAG, ByteString.EMPTY).text());
             await(() -> append(client, "later") > 0 && events.contains("later"));
+            assertEquals(List.of("three", "leader lost", "pending", "later"), events.subList(0, 4));
             assertEquals(List.of(), client.faults());
             assertOnlyProofIsListed(group, client);
         }
@@ -107,6 +109,7 @@ class NetworkRecoveryIT {
     void clientsFollowTheGroupToAnotherKeyAndAddressOnceThatAddressWorks(@TempDir Path folder)
             throws InterruptedException {
         try (ChronicleGroup group = new ChronicleGroup(folder, 1)) {
+            group.mounts.add(Chronicle.EVENTS);
             group.start(0);
             Client client = group.client(ChronicleGroup.AUTHORITY);
             GroupAuthority authority = new GroupAuthority(client);
@@ -136,13 +139,14 @@ class NetworkRecoveryIT {
                     Clients.connect(group.config.withAddresses(Map.of(5, elsewhere)), lateKey, LoopbackGroup.PATIENT)) {
                 assertEquals(1, append(late, "after"));
                 List<String> events = new CopyOnWriteArrayList<>();
-                authority.serve(ClientPolicy.LISTED);
-                var unused = late.subscribe(
-                        Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
-                assertEquals(2, append(client, "secret"));
                 authority.permit(lateKey);
-                await(() -> append(client, "public") > 0 && !events.isEmpty());
-                assertEquals("public", events.get(0));
+                authority.serve(ClientPolicy.LISTED);
+                assertEquals(2, append(client, "earlier"));
+                var unused = late.on(Chronicle.Appended.class, event -> events.add(event.text()));
+                assertEquals(3, append(client, "public"));
+                await(() -> events.equals(List.of("public")));
+                authority.revoke(lateKey.id());
+                assertThrows(RuntimeException.class, () -> late.on(Chronicle.Appended.class, event -> {}));
             }
         }
     }

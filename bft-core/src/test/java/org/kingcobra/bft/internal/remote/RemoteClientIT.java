@@ -98,8 +98,10 @@ class RemoteClientIT {
         List<Client> others = IntStream.range(2, Limits.CONNECTED_INSTANCES_MAX)
                 .mapToObj(instance -> group.client(alice))
                 .toList();
-        others.forEach(
-                other -> other.subscribe("linked to all replicas", event -> {}).close());
+        for (Client other : others) {
+            other.awaitConnected();
+            assertEquals(alice.id(), other.id()); // This probes all replicas.
+        }
         try (Client extra = Clients.connect(
                 group.config,
                 alice,

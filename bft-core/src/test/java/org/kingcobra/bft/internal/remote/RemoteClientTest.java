@@ -27,6 +27,7 @@ class RemoteClientTest {
     @BeforeEach
     void start(@TempDir Path folder) throws InterruptedException {
         group = new ChronicleGroup(folder, 4);
+        group.mounts.add(Chronicle.EVENTS);
         group.start(0, 1, 2, 3);
     }
 
@@ -43,8 +44,7 @@ class RemoteClientTest {
                 "127.0.0.1", requireNonNull(group.config.addresses().get(0)).port());
         Client reader = group.client(group.config.withAddress(1, alias), Identities.generate());
         List<String> events = new CopyOnWriteArrayList<>();
-        var unused = reader.subscribe(
-                Chronicle.TOPIC, event -> events.add(event.payload().toStringUtf8()));
+        var unused = reader.on(Chronicle.Appended.class, event -> events.add(event.text()));
         List<String> written = List.of("first", "0123456789".repeat(60_000), "last");
         for (String line : written) {
             assertEquals(

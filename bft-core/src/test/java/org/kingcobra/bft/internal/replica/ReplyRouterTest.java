@@ -53,6 +53,9 @@ class ReplyRouterTest {
         public void hint(ClientInstance client, LeaderHint hint) {
             hints.add(hint);
         }
+
+        @Override
+        public void hintAtEvents(String topic, long batch) {}
     });
     private long operations;
     private long floor = 1;

@@ -14,7 +14,6 @@ import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
@@ -26,10 +25,7 @@ import org.kingcobra.bft.model.Limits;
 final class FakeGroup implements GroupAccess {
     final List<byte[]> submitted = new ArrayList<>();
     final List<Runnable> timers = new ArrayList<>();
-    final List<ReplySink> sinks = new ArrayList<>();
-    Executor listeners = MoreExecutors.directExecutor();
-    long eventBytesMax = 64L << 20;
-    private final EventBudget eventBudget = new EventBudget(() -> eventBytesMax);
+    final List<EventSink> sinks = new ArrayList<>();
     final Semaphore relayedCopies = new Semaphore(0);
     boolean detached;
     long fresh = 1;
@@ -148,13 +144,8 @@ final class FakeGroup implements GroupAccess {
     }
 
     @Override
-    public EventBudget eventBudget() {
-        return eventBudget;
-    }
-
-    @Override
     public Executor listeners() {
-        return listeners;
+        return MoreExecutors.directExecutor();
     }
 
     @Override
@@ -168,7 +159,7 @@ final class FakeGroup implements GroupAccess {
     }
 
     @Override
-    public void unsubscribe(String topic, ReplySink sink) {
+    public void unsubscribe(String topic, EventSink sink) {
         sinks.remove(sink);
     }
 

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.CoreStatus;
@@ -262,25 +261,6 @@ class GroupClientAnswersTest {
         answer(2, Reply.ended(CoreStatus.RESULT_FORGOTTEN, ByteString.EMPTY), 2, 3);
         answer(1, "true", 0, 1);
         assertEquals(List.of(0, 1, 2, 3), accused());
-    }
-
-    @Test
-    void lateCopiesOfAnEventDisputeThoseThatWereBelieved() throws InvalidProtocolBufferException {
-        List<String> heard = new ArrayList<>();
-        var unused = client.subscribe("news", event -> heard.add(event.payload().toStringUtf8()));
-        GroupAccess.ReplySink sink = group.sinks.get(0);
-        IntStream.range(0, 4)
-                .forEach(replica ->
-                        sink.receive(replica, Replies.signed(replica, 1, Replies.event("news", 1, "first"))));
-        for (int replica : List.of(2, 3)) {
-            sink.receive(replica, inOtherHistory(replica, Replies.event("news", 2, "ignored")));
-        }
-        for (int replica : List.of(2, 3, 0, 1)) {
-            sink.receive(replica, Replies.signed(replica, 2, Replies.event("news", 2, replica < 2 ? "true" : "false")));
-        }
-        assertEquals(List.of("first", "false"), heard);
-        assertEquals(List.of(0, 1, 2, 3), accused());
-        assertTrue(client.faults().stream().noneMatch(fault -> fault.isProof()));
     }
 
     @Test

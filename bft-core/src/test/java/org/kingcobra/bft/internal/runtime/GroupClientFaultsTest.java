@@ -58,7 +58,7 @@ class GroupClientFaultsTest {
     void aReplicaThatTalksNonsenseNeitherStopsNorFillsTheClient() {
         CompletableFuture<Reply> reply = client.submit(1, ByteString.EMPTY);
         client.receive(0, Replies.signed(0, 1, ByteString.copyFromUtf8("no leaf at all")));
-        client.receive(0, Replies.signed(0, 1, Replies.event("topic", 1, "an event")));
+        client.receive(0, Replies.signed(0, 1, Replies.event("topic", "an event")));
         for (int i = 0; i < 1_000; i++) {
             client.receive(0, Replies.signed(0, 1, Replies.reply(ALICE.id(), 1, "lie " + i)));
             client.receive(0, Replies.signed(0, 1, Replies.reply(ALICE.id(), 1_000 + i, "lie " + i)));

@@ -308,7 +308,7 @@ class GroupClientTest {
     void closingFailsSentAndQueuedOperationsAndRefusesNewOnes() {
         GroupClient client = client(OPTIONS);
         List<CompletableFuture<Reply>> replies = submit(client, 5);
-        var subscription = client.subscribe("topic", event -> {});
+        var subscription = client.onHint("topic", () -> {});
         client.close();
         replies.subList(0, 2).forEach(reply -> assertInstanceOf(IndeterminateOutcomeException.class, failureOf(reply)));
         replies.subList(2, 5).forEach(reply -> assertInstanceOf(NotSentException.class, failureOf(reply)));
@@ -316,7 +316,7 @@ class GroupClientTest {
         assertEquals(List.of(), group.sinks);
         assertThrows(GroupClosedException.class, () -> client.submit(1, ByteString.EMPTY));
         assertThrows(GroupClosedException.class, () -> client.retry(new OperationId(ALICE.id(), 1)));
-        assertThrows(GroupClosedException.class, () -> client.subscribe("topic", event -> {}));
+        assertThrows(GroupClosedException.class, () -> client.onHint("topic", () -> {}));
         client.onTimer(after(100_000));
         answer(client, 1, "too late");
         subscription.close();

@@ -16,9 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +26,8 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Permit.KeyRecovery;
 import org.kingcobra.bft.Receipt;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -262,24 +262,20 @@ public final class ClientCommand extends Subcommand {
 
     /** Prints a line for each event, until there were enough or the output is closed. */
     private void watch(TypedVerbs typed, String name, String subject) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        AtomicLong printed = new AtomicLong();
-        AtomicLong last = new AtomicLong();
-        Client.Subscription subscription = typed.watch(name, subject, event -> {
-            long before = last.getAndSet(event.number());
-            if (ended.isDone()) {
-                return;
-            } else if (before > 0 && event.number() > before + 1) {
-                warn("up to " + (event.number() - before - 1) + " events were missed");
-            }
-            out().print(typed.event(name, event.payload()) + "\n");
-            if (out().checkError() || printed.incrementAndGet() >= count) { // The check also flushes.
-                ended.complete(null);
-            }
-        });
-        try (subscription) {
+        try (EventFollower<ByteString> follower = typed.follower(name, subject)) {
+            follower.seekToNewest();
+            var unusedAsItIsEmpty = follower.next();
             warn("watching " + name);
-            ended.join();
+            for (long printed = 0; ; ) {
+                for (EventPage.Event<ByteString> event : follower.next().events()) {
+                    out().print(typed.event(name, event.value()) + "\n");
+                    if (out().checkError() || ++printed >= count) { // The check also flushes.
+                        return;
+                    }
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

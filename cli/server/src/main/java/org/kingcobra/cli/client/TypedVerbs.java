@@ -11,7 +11,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -70,10 +70,9 @@ final class TypedVerbs {
                 schema -> find(schema, name, /* isEvent= */ false).answer().orElseThrow());
     }
 
-    /** Subscribes to the events of a name, about a subject or, if that is empty, about none. */
-    Client.Subscription watch(String name, String subject, Consumer<Client.TopicEvent> listener) {
-        var unused = find(ask(), name, /* isEvent= */ true);
-        return client.subscribe(subject.isEmpty() ? name : name + "/" + subject, listener);
+    /** A follower of the events of a name, about a subject or, if that is empty, about none. */
+    EventFollower<ByteString> follower(String name, String subject) {
+        return EventFollower.ofBytes(client, find(ask(), name, /* isEvent= */ true).service(), subject, List.of(name));
     }
 
     /** An event as JSON. */

@@ -171,15 +171,16 @@ class TypedVerbsTest {
     }
 
     @Test
-    void eventsArePrintedAsJson() {
-        List<String> lines = new ArrayList<>();
-        var unused = alice.typed()
-                .watch("Expired", "", event -> lines.add(alice.typed().event("Expired", event.payload())));
+    void eventsArePrintedAsJson() throws InterruptedException {
         assertDialogue("""
                 call Restock {"sku":"tea","amount":5} => OK .*
                 call Reserve {"sku":"tea","amount":3,"time":"500ms"} => OK .*
                 """);
         group.advance(Duration.ofSeconds(1));
+        List<String> lines = new ArrayList<>();
+        try (var follower = alice.typed().follower("Expired", "")) {
+            follower.next().events().forEach(event -> lines.add(alice.typed().event("Expired", event.value())));
+        }
         assertEquals(
                 List.of("{\"hold\":{\"id\":\"1\",\"owner\":\"" + ALICE.toHex()
                         + "\",\"sku\":\"tea\",\"amount\":3,\"timer\":{\"number\":\"1\"}}}"),

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Membership;
@@ -115,6 +116,14 @@ final class ByzantineReplicas {
             }
         }
 
+        /** Withholds the true hint, and sends up to three at batches that lie far ahead. */
+        private void falsify(int client, ReplicaNotice.EventHint truth) {
+            for (long ahead = 1; ahead <= truth.sequence() % 4; ahead++) {
+                var hint = new ReplicaNotice.EventHint(truth.topic(), (truth.sequence() << Short.SIZE) + ahead);
+                group.network().transmit(replicaId, client, new SimMessage.EventHint(hint));
+            }
+        }
+
         @Override
         public void send(int to, SimMessage message) {
             if (message instanceof SimMessage.Ordering ordering) {
@@ -123,6 +132,8 @@ final class ByzantineReplicas {
                 faulty.answer(to, answer.reply());
             } else if (message instanceof SimMessage.Hint leader) {
                 faulty.hint(to, leader.hint());
+            } else if (message instanceof SimMessage.EventHint events) {
+                falsify(to, events.hint());
             } else if (message instanceof SimMessage.Transfer transfer) {
                 faulty.send(to, transfer.message());
             } else if (message instanceof SimMessage.ReadAnswer answer && asked.containsKey(to)) {

@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.group;
 
 import static org.kingcobra.bft.model.Invariants.check;
 import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+import static org.kingcobra.sim.check.InvariantId.EVENTS_IN_ORDER;
 import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
 
 import com.google.protobuf.ByteString;
@@ -22,7 +23,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
-import org.kingcobra.bft.internal.client.EventSequencer;
+import org.kingcobra.bft.internal.client.HintQuorum;
 import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.SignedReplies;
@@ -111,7 +112,7 @@ final class SimClient {
     private final Runnable onDone;
     private final ByzantineClient byzantine;
 
-    private final Map<String, SimSubscription> subscriptions = new TreeMap<>();
+    private final Map<String, HintQuorum> hints = new TreeMap<>();
     private final FastReadCheck readAnswers = new FastReadCheck();
     /** The open requests in the order of sending, which is also the order in which the actor gets the replies. */
     private final ArrayDeque<Question> questions = new ArrayDeque<>();
@@ -157,6 +158,27 @@ final class SimClient {
                 CORRECT_REPLIES, role.node(), "the client has signed a command that it reported as not sent"));
         for (int i = 0; i < pace.instances(); i++) {
             cores.add(newCore());
+        }
+        role.actor().checksEventsBy(new Events());
+    }
+
+    /** The truth with which the actor compares its events. A dishonest client may get the replies to other operations. */
+    private final class Events implements Actor.EventOracle {
+        @Override
+        public List<ByteString> published(String topic) {
+            return group.published(topic);
+        }
+
+        @Override
+        public void delivered() {
+            group.reach(Mark.EVENT_DELIVERED);
+        }
+
+        @Override
+        public void violate(String fault) {
+            if (honest) {
+                group.violate(EVENTS_IN_ORDER, node(), fault);
+            }
         }
     }
 
@@ -256,7 +278,6 @@ final class SimClient {
     /** A replica has started. */
     void linked(int replica) {
         unlinked.remove(replica);
-        subscriptions.values().forEach(subscription -> subscription.linked(replica));
     }
 
     /** Whether the client subscribes to a topic. */
@@ -323,8 +344,7 @@ final class SimClient {
         thinking = false;
         if (role.actor().restarts()) { // Replies to the old instances are ignored.
             questions.clear();
-            subscriptions.values().forEach(SimSubscription::close);
-            subscriptions.clear();
+            hints.clear();
             reading = Optional.empty();
             cores.replaceAll(ended -> newCore());
         } else if (cores.size() > 1 && turns.below(ONE_IN_RESTARTS) == 0) {
@@ -560,6 +580,8 @@ final class SimClient {
         } else if (isReplica && message instanceof SimMessage.Hint leader) {
             cores.forEach(core -> core.receive(from, new ReplicaNotice.Leader(leader.hint()), group.nowMicros()));
             perform();
+        } else if (isReplica && message instanceof SimMessage.EventHint events) {
+            hear(from, events.hint());
         } else if (isReplica && message instanceof SimMessage.Answer answer) {
             route(from, answer.reply());
         }
@@ -574,17 +596,13 @@ final class SimClient {
                 return;
             }
         }
-        hear(from, reply);
     }
 
-    private void hear(int from, SignedReply reply) {
-        EventSequencer.parse(reply.getLeaf())
-                .filter(event -> listensTo(event.getTopic()))
-                .ifPresent(event -> subscriptions
-                        .computeIfAbsent(
-                                event.getTopic(),
-                                topic -> new SimSubscription(group, this, new Outside(), role.actor(), topic))
-                        .receive(from, reply, event));
+    private void hear(int from, ReplicaNotice.EventHint hint) {
+        if (hints.computeIfAbsent(hint.topic(), topic -> new HintQuorum()).add(from, hint, configuration())) {
+            role.actor().hinted(hint.topic());
+            start();
+        }
     }
 
     private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer answer) {

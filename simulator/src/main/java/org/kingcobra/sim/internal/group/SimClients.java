@@ -80,14 +80,8 @@ final class SimClients {
         }
     }
 
-    /** The nodes that get a leaf: its client, or the subscribers of its topic. */
+    /** The node that gets a leaf, unless it is an event or answers a replica. */
     List<Integer> audience(BatchOutcome.Answer leaf) {
-        if (leaf.topic().isPresent()) {
-            return clients.stream()
-                    .filter(client -> client.listensTo(leaf.topic().get()))
-                    .map(SimClient::node)
-                    .toList();
-        }
         return leaf.client()
                 .map(ClientInstance::client)
                 .map(nodes::get)

@@ -3,9 +3,13 @@ package org.kingcobra.sim.internal.group;
 import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +39,7 @@ import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.check.SimEvent.VersionMissing;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.kernel.EventQueue;
 import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimDisk;
@@ -88,6 +93,8 @@ final class SimGroup {
             new FaultBudget(replicaId -> replicas.get(replicaId).durableMember());
     private BiConsumer<Integer, SimMessage> afterSending = (from, message) -> {};
     private boolean hasSlowInstalls;
+    private final ListMultimap<String, ByteString> publishedEvents = ArrayListMultimap.create();
+
     private long highestExecuted;
     private long agreedMicros;
     private final Marks marks = new Marks();
@@ -563,8 +570,18 @@ final class SimGroup {
         send(from, client, new SimMessage.Answer(reply));
     }
 
+    /** The events of a topic that honest replicas have published so far, oldest first. */
+    List<ByteString> published(String topic) {
+        return Collections.unmodifiableList(publishedEvents.get(topic));
+    }
+
     void executed(Executed event) {
         if (!faulty.isByzantine(event.replicaId())) {
+            if (event.sequence() > highestExecuted) {
+                event.execution().leaves().forEach(leaf -> leaf.topic()
+                        .ifPresent(topic -> publishedEvents.put(
+                                topic, ExecutorOutput.leaf(leaf).getEvent().getPayload())));
+            }
             highestExecuted = Math.max(highestExecuted, event.sequence());
             agreedMicros = Math.max(agreedMicros, event.executor().agreedTimeMicros());
         }

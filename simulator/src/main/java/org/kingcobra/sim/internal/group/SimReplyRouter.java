@@ -16,7 +16,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** Signs a simulated replica's replies and events, and sends them to their clients and subscribers. */
+/** Signs a simulated replica's replies and sends them to their clients, and sends hints to subscribers. */
 final class SimReplyRouter implements ReplyRouter.Out {
     private final SimGroup group;
     private final int replicaId;
@@ -56,6 +56,14 @@ final class SimReplyRouter implements ReplyRouter.Out {
     @Override
     public void hint(ClientInstance client, LeaderHint hint) {
         group.nodeOf(client.client()).ifPresent(node -> group.send(replicaId, node, new SimMessage.Hint(hint)));
+    }
+
+    @Override
+    public void hintAtEvents(String topic, long sequence) {
+        SimMessage hint = new SimMessage.EventHint(new ReplicaNotice.EventHint(topic, sequence));
+        group.clients().stream()
+                .filter(client -> client.listensTo(topic))
+                .forEach(client -> group.send(replicaId, client.node(), hint));
     }
 
     /** Tells a client that the envelope which it has repeated is spent. */

@@ -91,6 +91,14 @@ public sealed interface SimMessage {
         }
     }
 
+    /** To a client: a topic has new events. The link drops a corrupted one. */
+    record EventHint(ReplicaNotice.EventHint hint) implements SimMessage {
+        @Override
+        public ByteString bytes() {
+            return ByteString.copyFromUtf8(hint.topic() + " " + hint.sequence());
+        }
+    }
+
     /**
      * From a client: a fast read. It is not signed, because the link authenticates its sender and drops a corrupted
      * one.

@@ -678,14 +678,8 @@ final class ConsortiumOracle {
                     all.size() - first);
             for (int i = first; i < all.size(); i++) {
                 String topic = all.get(i).topic();
-                long number = all.stream()
-                        .limit(i + 1L)
-                        .filter(each -> each.topic().equals(topic))
-                        .count();
                 PublishedEvent expected = PublishedEvent.newBuilder()
                         .setTopic(topic)
-                        .setNumber(number)
-                        .setFirst(number == 1)
                         .setPayload(all.get(i).body())
                         .build();
                 PublishedEvent actual =
@@ -694,8 +688,8 @@ final class ConsortiumOracle {
                         actual.toBuilder().clearSalt().build().equals(expected)
                                 && actual.getSalt().isEmpty() != ModelEvents.isGuarded(topic, version),
                         CORRECT_REPLIES,
-                        "event %s of %s has other contents or another number, or its salt does not fit its guard",
-                        number,
+                        "event %s of %s has other contents, or its salt does not fit its guard",
+                        i + 1,
                         topic);
             }
         }

@@ -146,7 +146,7 @@ record ProposalDriver(GroupDriver group, PartyTraffic business) {
         }
 
         @Override
-        public Client.Subscription subscribe(String topic, Consumer<Client.TopicEvent> listener) {
+        public <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
             throw new UnsupportedOperationException("the oracle checks the events");
         }
 

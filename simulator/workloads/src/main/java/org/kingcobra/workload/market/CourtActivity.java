@@ -29,7 +29,7 @@ import org.kingcobra.workload.market.Participant.Role;
 
 /**
  * A member of the court. It runs the shipped {@link Arbiter} and {@link Litigant} when it hears that its turn is due, and
- * sometimes in case that event was lost. A corrupt arbiter votes wrongly, and tries to reveal a vote that it has not sealed.
+ * sometimes to repeat a turn that has failed. A corrupt arbiter votes wrongly, and tries to reveal a vote that it has not sealed.
  * Members also complain about each other at the {@link DisputingService}. Parties and the authority end some cases early.
  */
 final class CourtActivity extends Activity {

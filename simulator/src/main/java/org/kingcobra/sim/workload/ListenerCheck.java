@@ -1,0 +1,74 @@
+package org.kingcobra.sim.workload;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.sim.workload.Actor.EventOracle;
+
+/**
+ * Checks {@code events-in-order} for one listener. It starts at some time during its first read, and then hears each event of
+ * its topic once. After a read that has caught up, it has heard all that were published before that read.
+ */
+final class ListenerCheck {
+    private final EventOracle oracle;
+    private final String topic;
+
+    /** The indexes that the next event may have among those of the topic. The list is empty until the first answer. */
+    private List<Integer> candidates = List.of();
+
+    ListenerCheck(EventOracle oracle, String topic) {
+        this.oracle = oracle;
+        this.topic = topic;
+    }
+
+    /** Watches a read. The executor runs its tasks in order, so the check follows the listener's handling of the page. */
+    CompletableFuture<Reply> reading(CompletableFuture<Reply> read, Consumer<Runnable> executor) {
+        int before = oracle.published(topic).size();
+        CompletableFuture<Reply> passedOn = new CompletableFuture<>();
+        var unused = read.whenComplete((reply, failure) -> {
+            if (failure != null) {
+                passedOn.completeExceptionally(failure);
+                return;
+            }
+            if (candidates.isEmpty()) {
+                candidates = IntStream.rangeClosed(before, oracle.published(topic).size())
+                        .boxed()
+                        .toList();
+            }
+            passedOn.complete(reply);
+            executor.accept(() -> answered(reply, before));
+        });
+        return passedOn;
+    }
+
+    private void answered(Reply reply, int publishedBefore) {
+        Answer<ReadEvents.Page> page = Answer.of(reply, RecordCodec.of(ReadEvents.Page.class));
+        if (page.isDone() && page.orThrow().outcome() == ReadEvents.Outcome.CAUGHT_UP) {
+            keep(candidates.stream().filter(next -> next >= publishedBefore).toList(), "has missed an event");
+        }
+    }
+
+    void heard(ByteString event) {
+        List<ByteString> published = oracle.published(topic);
+        oracle.delivered();
+        keep(
+                candidates.stream()
+                        .filter(next -> next < published.size() && published.get(next).equals(event))
+                        .map(next -> next + 1)
+                        .toList(),
+                "hears another event than the next one");
+    }
+
+    private void keep(List<Integer> left, String fault) {
+        if (left.isEmpty()) {
+            oracle.violate("its listener of " + topic + " " + fault);
+        }
+        candidates = left;
+    }
+}
