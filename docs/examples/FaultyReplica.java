@@ -1,5 +1,6 @@
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.*;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.live.FaultyReplicas;

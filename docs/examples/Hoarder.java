@@ -1,5 +1,6 @@
 import java.util.List;
 import org.kingcobra.bft.*;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.*;
 import org.kingcobra.court.*;

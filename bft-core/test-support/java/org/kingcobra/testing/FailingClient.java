@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.GroupClosedException;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.observe.ForwardingClient;
 import org.kingcobra.bft.model.Digest;

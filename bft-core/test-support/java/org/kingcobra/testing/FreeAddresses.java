@@ -6,7 +6,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Address;
+import org.kingcobra.bft.model.Address;
 
 /**
  * Addresses on loopback that stay free until a test binds them, and while their replica is down.

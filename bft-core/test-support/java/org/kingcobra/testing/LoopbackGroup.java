@@ -17,7 +17,7 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.ReplicaMetrics.Level;
+import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;

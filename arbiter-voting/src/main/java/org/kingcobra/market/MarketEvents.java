@@ -1,7 +1,7 @@
 package org.kingcobra.market;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
 

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.Definition;

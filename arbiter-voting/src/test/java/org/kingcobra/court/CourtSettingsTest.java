@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Join;

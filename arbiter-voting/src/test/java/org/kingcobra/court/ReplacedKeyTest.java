@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientRequests.ReplaceKey;
+import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
-import org.kingcobra.bft.ClientRequests;
+import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.ClientId;

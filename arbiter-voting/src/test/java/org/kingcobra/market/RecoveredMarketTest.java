@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;

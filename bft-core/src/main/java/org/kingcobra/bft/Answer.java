@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * The outcome of a typed request: either a value, or the reason why there is none. {@link Client#submit(Request)}

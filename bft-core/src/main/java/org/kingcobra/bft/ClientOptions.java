@@ -8,6 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.internal.util.CopyOnWrite;
 import org.kingcobra.bft.model.Limits;
 

@@ -2,6 +2,7 @@ package org.kingcobra.bft;
 
 import java.time.Duration;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.model.Identity;
 
 /**

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.model.Address;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.Digest;

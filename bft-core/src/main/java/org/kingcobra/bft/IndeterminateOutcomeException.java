@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
+import org.kingcobra.bft.model.OperationId;
 
 /**
  * Thrown when a command was sent, but the client does not know whether it has taken effect or still will. The typical

@@ -1,6 +1,8 @@
 package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.Split;
 
 /**
  * Thrown when every replica has answered, but too few answers match for the client to trust any of them. Either a

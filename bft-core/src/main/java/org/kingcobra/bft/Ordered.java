@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.model.ClientId;
 
 /**

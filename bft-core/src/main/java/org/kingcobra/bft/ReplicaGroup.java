@@ -5,6 +5,8 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.Split;
 import org.kingcobra.bft.state.StateImage;
 
 /**

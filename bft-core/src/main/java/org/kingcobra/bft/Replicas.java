@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.model.Address;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.model.Identity;
 
 /**

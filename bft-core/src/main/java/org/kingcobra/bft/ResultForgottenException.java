@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
+import org.kingcobra.bft.model.OperationId;
 
 /**
  * Thrown when a command was executed, but the group no longer stores its result. This can happen on a late retry,

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.execution.ServiceFailure;

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /** Decodes payment slips, joint transactions and proofs, which clients also exchange directly in serialized form. */
 final class Encodings {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.kingcobra.bft.ClientRequests.ReplaceKey;
+import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;

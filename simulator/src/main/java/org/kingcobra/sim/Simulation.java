@@ -3,7 +3,7 @@ package org.kingcobra.sim;
 import java.util.List;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.sim.check.InvariantId;
-import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.group.FaultFreeRuns;
 import org.kingcobra.sim.internal.group.SimRun;
@@ -19,7 +19,7 @@ import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
-import org.kingcobra.sim.scenario.Shrinker;
+import org.kingcobra.sim.internal.shrink.Shrinker;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.sim.workload.Workloads;
 

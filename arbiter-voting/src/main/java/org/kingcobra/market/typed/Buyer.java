@@ -12,7 +12,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.market.MarketClient;
 import org.kingcobra.market.MarketCommands.DefineType;
 import org.kingcobra.market.MarketStatus;

@@ -15,7 +15,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.market.MarketClient;
 import org.kingcobra.market.MarketCommands.DeclineRequest;
 import org.kingcobra.market.MarketCommands.DefineType;

@@ -7,11 +7,11 @@ import java.util.List;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Context;
+import org.kingcobra.bft.internal.untyped.Context;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.untyped.Mounts;
 
 /** Returns each command unchanged, and has no state. */

@@ -23,13 +23,13 @@ import java.util.stream.Stream;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.LoopbackPorts;
 import org.kingcobra.bench.peer.TemporaryFolder;
-import org.kingcobra.bft.Address;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.Identity;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.ClientRequests.PermitOf;
+import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;

@@ -5,8 +5,8 @@ import com.google.common.collect.Maps;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.ReplicaMetrics;
-import org.kingcobra.bft.Split;
+import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.Split;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**

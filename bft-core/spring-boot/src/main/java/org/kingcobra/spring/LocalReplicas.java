@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -17,7 +17,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Permit;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.admin.GroupAuthority;

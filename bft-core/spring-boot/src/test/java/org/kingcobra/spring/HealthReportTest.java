@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.status.ReplicaMetrics;
 
 class HealthReportTest {
     @ParameterizedTest

@@ -33,7 +33,7 @@ import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.events.PositionLostException.Reason;

@@ -13,7 +13,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.IndeterminateOutcomeException;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;

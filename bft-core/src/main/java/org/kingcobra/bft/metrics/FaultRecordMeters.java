@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.kingcobra.bft.Conviction;
-import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.status.Conviction;
+import org.kingcobra.bft.status.FaultRecord;
 
 /** The gauges that name convicted and absent replicas. A series ends with its entry, so the {@link FaultRecord} bounds their number. */
 final class FaultRecordMeters {

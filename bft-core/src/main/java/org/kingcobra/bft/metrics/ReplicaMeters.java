@@ -20,16 +20,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.FaultRecord;
-import org.kingcobra.bft.PartyUsage;
-import org.kingcobra.bft.ReplicaMetrics;
-import org.kingcobra.bft.ReplicaMetrics.Conduct;
-import org.kingcobra.bft.ReplicaMetrics.Count;
-import org.kingcobra.bft.ReplicaMetrics.Health;
-import org.kingcobra.bft.ReplicaMetrics.Level;
-import org.kingcobra.bft.ReplicaMetrics.Phase;
-import org.kingcobra.bft.ReplicaMetrics.RequestKind;
-import org.kingcobra.bft.ReplicaMetrics.RequestRecorder;
+import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.status.PartyUsage;
+import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.ReplicaMetrics.Conduct;
+import org.kingcobra.bft.status.ReplicaMetrics.Count;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ReplicaMetrics.Level;
+import org.kingcobra.bft.status.ReplicaMetrics.Phase;
+import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
+import org.kingcobra.bft.status.ReplicaMetrics.RequestRecorder;
 import org.kingcobra.bft.model.Usage;
 
 /**

@@ -13,8 +13,8 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.ReplicaMetrics.RequestRecorder;
-import org.kingcobra.bft.RequestOutcome;
+import org.kingcobra.bft.status.ReplicaMetrics.RequestRecorder;
+import org.kingcobra.bft.status.RequestOutcome;
 
 /** The meters of one type of request at one replica. */
 final class RequestMeters implements RequestRecorder {

@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.LeasedMap.Terms;
 import org.kingcobra.bft.state.Accounts;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.StorageBudget;

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.typed.ConfiguredFactory;
 import org.kingcobra.bft.internal.typed.Dispatcher;

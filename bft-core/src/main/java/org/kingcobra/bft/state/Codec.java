@@ -10,6 +10,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.function.Function;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /** Converts values to bytes and back. Equal values give equal bytes. */
 public interface Codec<T> {

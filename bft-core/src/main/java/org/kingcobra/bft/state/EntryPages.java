@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.MapChunk;
 import org.kingcobra.bft.internal.wire.MapEntry;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page.PageList;
 
 /**

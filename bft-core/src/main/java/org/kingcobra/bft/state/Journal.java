@@ -108,7 +108,7 @@ public final class Journal {
         return outageMicros.getAsLong();
     }
 
-    /** The group's {@link org.kingcobra.bft.Context#idFloor}, which is 0 at first and rises with each recovery. */
+    /** The group's {@link org.kingcobra.bft.internal.untyped.Context#idFloor}, which is 0 at first and rises with each recovery. */
     public long idFloor() {
         return idFloor.getAsLong();
     }

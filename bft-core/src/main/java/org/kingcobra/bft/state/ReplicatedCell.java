@@ -3,6 +3,7 @@ package org.kingcobra.bft.state;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page.PageList;
 
 /** One replicated, immutable value. {@link StateSpace#cell} creates it. */

@@ -2,6 +2,7 @@ package org.kingcobra.bft.state;
 
 import java.util.List;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page.PageList;
 
 /** One named part of a service's state. */

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.internal.wire.CollectionSummary;
 import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * A whole state at one moment, page by page. Later changes of the state do not affect it. It takes the memory of the

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * The replicated state of one service: named collections that share the replica's journal.

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.membership.ConfigurationChain;

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
@@ -81,7 +81,7 @@ public final class OfflineVerifier {
                 });
     }
 
-    /** Checks a signed reply, as a {@link org.kingcobra.bft.ReplicaFault} holds it; empty if no replica signed it. */
+    /** Checks a signed reply, as a {@link org.kingcobra.bft.status.ReplicaFault} holds it; empty if no replica signed it. */
     public Optional<AttestedBatch> reply(ByteString signedReply) {
         try {
             SignedReply reply = SignedReply.parseFrom(signedReply);
@@ -125,7 +125,7 @@ public final class OfflineVerifier {
     /**
      * The key that has equivocated, hidden a lock or proposed a forged envelope; empty if the bytes prove none of these.
      *
-     * @param evidence as {@link org.kingcobra.bft.ReplicaFault#evidence()} holds it
+     * @param evidence as {@link org.kingcobra.bft.status.ReplicaFault#evidence()} holds it
      */
     public Optional<ClientId> convicted(ByteString evidence) {
         return BatchValidation.convicted(evidence, chain, signatures);

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Address;
+import org.kingcobra.bft.model.Address;
 
 /** Carries the TCP connections between nodes, records their bytes, and damages them by direction. */
 public final class LinkProxy implements AutoCloseable {

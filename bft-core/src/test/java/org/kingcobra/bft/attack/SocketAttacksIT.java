@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.contract.Chronicle;

@@ -41,7 +41,7 @@ import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;

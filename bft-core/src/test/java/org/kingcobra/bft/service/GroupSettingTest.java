@@ -12,7 +12,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;

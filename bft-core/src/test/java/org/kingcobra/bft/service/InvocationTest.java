@@ -18,7 +18,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class InvocationTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.text.CoreReason;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.wire.SpaceSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.bft.model.MalformedStateException;
 
 class StateSpaceTest {
     private final Journal journal = new Journal();

@@ -31,7 +31,7 @@ import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventsUnavailableException;

@@ -1,7 +1,7 @@
 package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 

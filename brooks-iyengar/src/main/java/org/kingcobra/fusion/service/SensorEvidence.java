@@ -1,7 +1,7 @@
 package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.service.EvidenceClass;
 
 /**
  * One piece of evidence against a sensor.

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.state.Page;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.service.Definition;

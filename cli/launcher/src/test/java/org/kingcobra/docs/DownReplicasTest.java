@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.check.SimEvent.Answered;
+import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 

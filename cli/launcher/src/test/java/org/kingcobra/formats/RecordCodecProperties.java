@@ -37,10 +37,10 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
-import org.kingcobra.bft.ClientRequests;
-import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.admin.ClientRequests;
+import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.text.TextType;
 import org.kingcobra.bft.internal.typed.KeyCodec;
@@ -50,7 +50,7 @@ import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /**

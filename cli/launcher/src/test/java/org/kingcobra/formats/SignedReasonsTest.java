@@ -28,7 +28,7 @@ import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.Reason;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.check.ReplyProseCheck;
 import org.kingcobra.sim.report.SimReport;

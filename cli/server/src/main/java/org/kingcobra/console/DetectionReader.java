@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ServiceWarning.Kind;
 import org.kingcobra.console.ServiceWarning.Owner;

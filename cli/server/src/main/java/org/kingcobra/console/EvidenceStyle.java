@@ -1,7 +1,7 @@
 package org.kingcobra.console;
 
 import java.util.Locale;
-import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.service.EvidenceClass;
 
 /** The look and the words of the three kinds of evidence. Each has a colour and a shape of its own. */
 enum EvidenceStyle {

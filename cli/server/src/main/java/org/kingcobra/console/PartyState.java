@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.PartyUsage;
-import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
+import org.kingcobra.bft.status.PartyUsage;
+import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.Authority;
 

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientRequests.ClientOf;
+import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.court.CourtCommands.LookUpCase;

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.internal.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ServiceWarning.Kind;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
-import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Usage;

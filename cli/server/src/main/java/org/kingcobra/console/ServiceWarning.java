@@ -3,7 +3,7 @@ package org.kingcobra.console;
 import com.google.common.base.Ascii;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.service.ChannelSummary;
 

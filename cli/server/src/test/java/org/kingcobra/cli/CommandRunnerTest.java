@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import picocli.CommandLine.Command;
 
 class CommandRunnerTest {

@@ -14,7 +14,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.crypto.Ed25519;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.demo.TrialMarket.Delivery;
 import org.kingcobra.demo.TrialMarket.Player;
 

@@ -11,3 +11,6 @@
 package org.kingcobra.sim.check;
 
 import org.jspecify.annotations.NullMarked;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.Model;
+import org.kingcobra.sim.internal.event.SimEvent;

@@ -2,7 +2,7 @@ package org.kingcobra.sim.scenario;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Size;
 
 /**
  * The load that the clients put on a group. The constructor throws an {@link IllegalArgumentException} for a value out

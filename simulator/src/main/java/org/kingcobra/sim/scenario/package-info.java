@@ -10,3 +10,4 @@
 package org.kingcobra.sim.scenario;
 
 import org.jspecify.annotations.NullMarked;
+import org.kingcobra.sim.internal.shrink.Shrinker;

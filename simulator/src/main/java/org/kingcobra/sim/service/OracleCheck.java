@@ -12,16 +12,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Violations;
 
 /** Gives a simulated group's batches to the {@link ServiceOracle}, and compares the correct replicas and the clients' reads with it. */
 final class OracleCheck implements Check {

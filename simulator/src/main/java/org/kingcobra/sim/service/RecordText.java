@@ -19,9 +19,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.RefusedWork;
 import org.kingcobra.bft.internal.typed.StateEntry;
@@ -32,9 +32,9 @@ import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Declaration.Kind;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.MalformedStateException;
-import org.kingcobra.sim.workload.OperationText;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.sim.internal.session.OperationText;
+import org.kingcobra.sim.internal.session.Size;
 
 /** Decodes the requests, answers and events of some mounts, and shows them as records. */
 final class RecordText implements OperationText {

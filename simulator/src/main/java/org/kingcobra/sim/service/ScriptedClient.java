@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.sim.internal.session.Actor;
 
 /**
  * An honest client that generates nothing, and sends what it is given. The operator is one, and so is each key of the

@@ -23,7 +23,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.service.SequenceStep.Advance;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
 import org.kingcobra.sim.service.SequenceStep.Send;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Size;
 
 /**
  * Generates the steps of one command sequence while it runs, so that each request can use earlier answers. Between requests it

@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.typed.StateEntry;
@@ -44,8 +44,8 @@ import org.kingcobra.sim.service.SequenceStep.Advance;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
 import org.kingcobra.sim.service.SequenceStep.Reference;
 import org.kingcobra.sim.service.SequenceStep.Send;
-import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.internal.session.Size;
 
 /**
  * One execution of a command sequence: the set-up, the steps, the remaining timers, and the final checks. It turns each step into

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.Simulation;
@@ -22,7 +22,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
 import org.kingcobra.sim.service.SequenceStep.Send;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /**

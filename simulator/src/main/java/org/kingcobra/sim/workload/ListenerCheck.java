@@ -9,7 +9,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.sim.workload.Actor.EventOracle;
+import org.kingcobra.sim.internal.session.Actor.EventOracle;
 
 /**
  * Checks {@code events-in-order} for one listener. It starts at some time during its first read, and then hears each event of

@@ -4,6 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.internal.session.OperationText;
+import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.internal.session.Size;
 
 /**
  * The services of a run, and the operations that its clients send. Equal settings must give equal sessions.

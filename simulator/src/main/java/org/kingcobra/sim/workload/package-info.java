@@ -13,3 +13,7 @@
 package org.kingcobra.sim.workload;
 
 import org.jspecify.annotations.NullMarked;
+import org.kingcobra.sim.internal.session.Actor;
+import org.kingcobra.sim.internal.session.ClientProgram;
+import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Setting;

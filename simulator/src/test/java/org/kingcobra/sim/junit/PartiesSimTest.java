@@ -23,7 +23,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.report.Mark;

@@ -20,7 +20,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.crypto.Ed25519;

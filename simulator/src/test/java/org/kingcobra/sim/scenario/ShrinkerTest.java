@@ -15,6 +15,7 @@ import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.shrink.Shrinker;
 
 class ShrinkerTest {
     private static final int RUNS = 2_000;

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.fault.FaultPlan;

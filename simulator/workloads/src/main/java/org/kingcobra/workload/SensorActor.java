@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.FusionConfig;
@@ -17,7 +17,7 @@ import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Size;
 
 /**
  * A simulated sensor. It signs a true or a false reading in each round, and sometimes queries the result. The first

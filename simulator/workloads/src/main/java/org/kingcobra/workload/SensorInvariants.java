@@ -6,7 +6,7 @@ import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
@@ -14,10 +14,10 @@ import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.check.ExecutorOutput;
 
 /**

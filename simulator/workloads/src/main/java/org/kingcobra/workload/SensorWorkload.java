@@ -12,15 +12,15 @@ import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionService;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Model;
-import org.kingcobra.sim.check.Model.Order;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.Model;
+import org.kingcobra.sim.internal.event.Model.Order;
+import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Actor;
+import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /** Sensors of one quantity. The last ones are faulty in random ways, and they are as many as the channel tolerates. */

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchOutcome.Answer;
@@ -29,14 +29,14 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionService;
-import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Actor;
+import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.internal.session.Size;
 
 /** Five sensors, of which two are faulty in turn. There are no other faults. */
 class SensorWorkloadTest {

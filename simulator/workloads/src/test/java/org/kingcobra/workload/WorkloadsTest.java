@@ -24,7 +24,7 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.testing.ShareOfTries;
 

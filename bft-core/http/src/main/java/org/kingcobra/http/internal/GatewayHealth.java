@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.admin.Describe;
 
 /**
  * Answers the probes {@code /livez} and {@code /readyz}, as a replica's monitor port does. Anybody may ask, so all callers

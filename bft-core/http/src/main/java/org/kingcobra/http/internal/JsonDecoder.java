@@ -23,7 +23,7 @@ import org.kingcobra.bft.schema.ApiSchema.Form;
 import org.kingcobra.bft.schema.ApiSchema.Label;
 import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * Prints an encoded value of a type of an {@link ApiSchema} as one line of JSON, in ASCII. {@link JsonEncoder} reads it.

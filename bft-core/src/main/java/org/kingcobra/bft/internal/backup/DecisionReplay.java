@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.kingcobra.bft.Split;
+import org.kingcobra.bft.status.Split;
 import org.kingcobra.bft.internal.backup.StoredGroup.Replayed;
 import org.kingcobra.bft.internal.backup.StoredGroup.Restored;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -29,7 +29,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.LostPageException;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * Continues a state with every certified decision in any source. With at most f faulty replicas, a batch has only one, so its

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.internal.client.ReplyCollector.Dispute;
 import org.kingcobra.bft.internal.client.ReplyCollector.ReplicaAnswer;
 import org.kingcobra.bft.internal.execution.CoreCommands;

@@ -4,10 +4,10 @@ import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.OperationId;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.wire.SignedReply;
 
 /**

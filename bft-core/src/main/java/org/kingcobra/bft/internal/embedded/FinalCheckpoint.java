@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.replica.ReplicaNode.CheckpointProgress;

@@ -28,7 +28,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;

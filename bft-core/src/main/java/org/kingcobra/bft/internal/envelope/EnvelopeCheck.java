@@ -7,7 +7,7 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.envelope.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.util.BoundedProtoParser;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 

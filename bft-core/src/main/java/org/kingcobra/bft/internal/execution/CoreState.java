@@ -4,9 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
 import java.util.List;
-import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.PartyUsage;
+import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.governance.Approvals;
 import org.kingcobra.bft.internal.governance.Configurations;
@@ -47,7 +47,7 @@ final class CoreState {
 
     final StateSpace space;
     final ReplicatedCell<AgreedTime> time;
-    /** See {@link org.kingcobra.bft.Context#idFloor}. */
+    /** See {@link org.kingcobra.bft.internal.untyped.Context#idFloor}. */
     final ReplicatedCell<Long> idFloor;
 
     final ReplicatedCell<Memberships> memberships;

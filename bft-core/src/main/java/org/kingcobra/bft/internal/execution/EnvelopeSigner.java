@@ -4,7 +4,7 @@ import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.message.Routing;

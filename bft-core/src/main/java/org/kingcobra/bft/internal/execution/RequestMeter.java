@@ -5,11 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.ReplicaMetrics.MetricsListener;
-import org.kingcobra.bft.ReplicaMetrics.RequestKind;
-import org.kingcobra.bft.ReplicaMetrics.RequestRecorder;
+import org.kingcobra.bft.status.ReplicaMetrics.MetricsListener;
+import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
+import org.kingcobra.bft.status.ReplicaMetrics.RequestRecorder;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestOutcome;
+import org.kingcobra.bft.status.RequestOutcome;
 import org.kingcobra.bft.internal.session.EnvelopeExecution;
 
 /**

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.governance;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Permit;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.text.CoreReason;

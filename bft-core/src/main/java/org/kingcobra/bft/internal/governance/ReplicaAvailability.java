@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.governance;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.FaultRecord.Availability;
+import org.kingcobra.bft.status.FaultRecord.Availability;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;

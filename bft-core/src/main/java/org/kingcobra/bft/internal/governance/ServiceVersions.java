@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.ActiveServiceState;
 import org.kingcobra.bft.internal.wire.ActiveServicesState;

@@ -16,9 +16,9 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -38,7 +38,7 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 
 /**

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.observe;
 import java.util.List;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.wire.LinkReport;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;

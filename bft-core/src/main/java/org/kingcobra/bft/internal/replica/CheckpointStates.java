@@ -13,7 +13,7 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.FrozenState;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 

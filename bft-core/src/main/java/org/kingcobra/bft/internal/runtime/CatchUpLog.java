@@ -3,8 +3,8 @@ package org.kingcobra.bft.internal.runtime;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.kingcobra.bft.CatchUpProgress;
-import org.kingcobra.bft.CatchUpProgress.Stage;
+import org.kingcobra.bft.status.CatchUpProgress;
+import org.kingcobra.bft.status.CatchUpProgress.Stage;
 import org.kingcobra.bft.internal.transfer.DownloadProgress;
 import org.slf4j.Logger;
 

@@ -14,7 +14,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoQuorumReplyException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.client.ClientEffect;

@@ -2,8 +2,8 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.common.base.Ascii;
 import java.util.function.Supplier;
-import org.kingcobra.bft.ReplicaMetrics.Health;
-import org.kingcobra.bft.Split;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.Split;
 import org.slf4j.Logger;
 
 /** Writes one line for each change of a replica's health. It is thread-safe. */

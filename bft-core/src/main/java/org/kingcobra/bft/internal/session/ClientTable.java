@@ -25,7 +25,7 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.EntryPages;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 

@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.wire.RaiseState;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /** Encodes client sessions and replies. Equal sessions give equal bytes. */
 public final class SessionCodec {

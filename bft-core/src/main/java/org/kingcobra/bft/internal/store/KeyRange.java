@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 
 /** Neighbouring keys of a {@link RunMap}: a buffer in memory with the newest writes, and a few runs. */

@@ -8,7 +8,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.StateSpace;
 
 /** A {@link RunMap} with numbers as keys, for the library's own logs. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.store.KeyRange.Buffered;
 import org.kingcobra.bft.internal.store.KeyRange.Live;
 import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 import org.kingcobra.bft.state.StateSpace;

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.typed;
 
 import java.util.Map;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.untyped.Mounts.ServiceFactory;
 import org.kingcobra.bft.state.StateSpace;
 

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Limits;

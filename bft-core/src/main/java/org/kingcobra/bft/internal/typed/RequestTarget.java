@@ -1,12 +1,12 @@
 package org.kingcobra.bft.internal.typed;
 
-import org.kingcobra.bft.Context;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.Context;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.schema.ApiSchema;
 
 /** Takes requests by name. It is a typed service, or the executor's own settings. */

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.typed;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Service;
 
 /**
  * One entry of a map, one cell or one pending timer, for tools that show a state.

@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.untyped;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Service;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 

@@ -1,11 +1,9 @@
 package org.kingcobra.bft.internal.untyped;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Context;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.model.Limits;

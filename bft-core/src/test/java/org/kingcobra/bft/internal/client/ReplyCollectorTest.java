@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.ReplyCollector.Contradictions;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;

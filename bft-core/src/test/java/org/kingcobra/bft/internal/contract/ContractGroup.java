@@ -19,7 +19,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.embedded.GroupLauncher;
 import org.kingcobra.bft.internal.embedded.LocalGroup;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;

@@ -17,7 +17,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.SignedReplies;

@@ -33,7 +33,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.contract.ContractGroup.Heard;
 import org.kingcobra.bft.internal.embedded.LocalGroup;

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
@@ -37,7 +37,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.testing.FileTrees;
 import org.kingcobra.testing.ShareOfTries;
 

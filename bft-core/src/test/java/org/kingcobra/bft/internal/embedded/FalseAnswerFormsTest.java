@@ -19,7 +19,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.SignedReplies;

@@ -23,7 +23,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NoReceiptException;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.contract.FalseAnswers;

@@ -14,7 +14,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Stateless;

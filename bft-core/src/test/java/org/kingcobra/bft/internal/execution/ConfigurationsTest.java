@@ -40,7 +40,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.verify.OfflineVerifier;
 
 class ConfigurationsTest {

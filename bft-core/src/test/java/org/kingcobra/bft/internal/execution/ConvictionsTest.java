@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.FaultRecord.Availability;
-import org.kingcobra.bft.ReplicaFault.Kind;
+import org.kingcobra.bft.status.FaultRecord.Availability;
+import org.kingcobra.bft.status.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.governance.Sanctions;
@@ -38,7 +38,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Rules 20 and 21 on one executor, with the voters 0 to 3 and the standbys 4 and 5. */

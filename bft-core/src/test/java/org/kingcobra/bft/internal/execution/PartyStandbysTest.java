@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.governance.Sanctions;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;

@@ -25,7 +25,7 @@ import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class PermittedClientsTest {

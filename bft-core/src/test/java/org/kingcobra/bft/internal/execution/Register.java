@@ -1,11 +1,11 @@
 package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Context;
+import org.kingcobra.bft.internal.untyped.Context;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;

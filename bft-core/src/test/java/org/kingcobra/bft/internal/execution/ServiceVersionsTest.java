@@ -24,8 +24,8 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
@@ -42,7 +42,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** The rules by which a group switches the versions of its services. The executor under test has the newest release. */

@@ -13,7 +13,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
@@ -22,7 +22,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.ChangeSetting;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class StorageLimitTest {

@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.state.LostPageGuard;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kingcobra.bft.Address;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.attack.LinkProxy;

@@ -27,18 +27,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
-import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.ReplicaMetrics;
-import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.log.QuarantineFolder;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.testing.LoopbackGroup;
 
 /** Accidents on more than f folders of a group on the network. */

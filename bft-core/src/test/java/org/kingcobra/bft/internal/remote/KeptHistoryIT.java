@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.HeadProto;

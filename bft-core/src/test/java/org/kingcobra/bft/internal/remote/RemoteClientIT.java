@@ -30,7 +30,7 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;

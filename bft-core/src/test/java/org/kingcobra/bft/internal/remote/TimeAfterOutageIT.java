@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.ReplicaMetrics.Level;
+import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.util.EpochMicros;

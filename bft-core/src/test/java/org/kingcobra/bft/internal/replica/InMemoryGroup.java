@@ -13,7 +13,7 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.transfer.TransferMessage;

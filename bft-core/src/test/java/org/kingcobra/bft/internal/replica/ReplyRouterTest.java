@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;

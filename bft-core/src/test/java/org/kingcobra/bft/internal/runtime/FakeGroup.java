@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;

@@ -26,7 +26,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.client.Replies;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.util.CallScope;

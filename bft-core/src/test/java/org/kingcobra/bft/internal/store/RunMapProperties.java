@@ -27,7 +27,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 
 /** A map equals a {@link TreeMap}, and a restored copy keeps the same pages and counts the same work. */

@@ -25,7 +25,7 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;

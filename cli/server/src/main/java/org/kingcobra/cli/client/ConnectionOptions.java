@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.ClientRequests.ClientOf;
+import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;

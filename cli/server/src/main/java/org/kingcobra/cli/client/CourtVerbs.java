@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.kingcobra.advice.ReportingTree;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;

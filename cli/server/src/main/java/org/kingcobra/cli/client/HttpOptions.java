@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Address;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.http.HttpGateway;
 import picocli.CommandLine.Option;
 

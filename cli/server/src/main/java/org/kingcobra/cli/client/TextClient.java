@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.ClientRequests;
+import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;

@@ -11,7 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import org.kingcobra.bft.Address;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.status.GroupStatus;
+import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.internal.text.SafeText;
 
 /**

@@ -2,7 +2,7 @@ package org.kingcobra.cli.group;
 
 import java.time.Duration;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Describe;
+import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.Subcommand;

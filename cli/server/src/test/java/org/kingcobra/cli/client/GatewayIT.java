@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.internal.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.untyped.Mounts;

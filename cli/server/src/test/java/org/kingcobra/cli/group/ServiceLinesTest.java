@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.status.ServiceStatus;
 
 class ServiceLinesTest {
     private static final ServiceStatus LEDGER = new ServiceStatus(1, "ledger", 1, 1, 1, 2, List.of());

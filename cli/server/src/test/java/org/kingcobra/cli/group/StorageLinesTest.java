@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.model.Usage;
 
 class StorageLinesTest {

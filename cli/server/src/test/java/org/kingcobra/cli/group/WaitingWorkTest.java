@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.internal.typed.ListLateWork;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;

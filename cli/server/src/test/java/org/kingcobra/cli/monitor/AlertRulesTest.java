@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.console.ConsoleTown;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;

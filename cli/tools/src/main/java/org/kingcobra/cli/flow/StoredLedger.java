@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.history.CertifiedHistory;
 import org.kingcobra.bft.internal.history.HistoryException;
 import org.kingcobra.bft.internal.history.HistoryReplay;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;

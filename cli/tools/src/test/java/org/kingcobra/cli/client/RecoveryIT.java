@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.admin.GroupAuthority;

@@ -11,16 +11,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Answered;
-import org.kingcobra.sim.check.SimEvent.ReplicaState;
-import org.kingcobra.sim.check.SimEvent.RunEnded;
-import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Answered;
+import org.kingcobra.sim.internal.event.SimEvent.ReplicaState;
+import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
+import org.kingcobra.sim.internal.event.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Violations;
 
 /** The invariants that clients can observe: replies are right, in real-time order, durable and timely. */
 final class ClientChecks {

@@ -8,12 +8,12 @@ import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.sim.check.Model;
-import org.kingcobra.sim.check.SimEvent.ClockSent;
-import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.SimEvent.RunEnded;
-import org.kingcobra.sim.check.SimEvent.Signed;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Model;
+import org.kingcobra.sim.internal.event.SimEvent.ClockSent;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
+import org.kingcobra.sim.internal.event.SimEvent.Signed;
+import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 import org.kingcobra.sim.internal.model.CoreModel;
 

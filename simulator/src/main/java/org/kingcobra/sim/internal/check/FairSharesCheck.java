@@ -14,12 +14,12 @@ import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.SimEvent.Signed;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Violations;
 
 /**
  * Checks {@code fair-shares}: with timely links and no faulty replica, each correct client gets its share, whatever the

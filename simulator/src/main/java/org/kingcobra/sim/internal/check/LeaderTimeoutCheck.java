@@ -19,17 +19,17 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.SimEvent.Judged;
-import org.kingcobra.sim.check.SimEvent.LinkClosed;
-import org.kingcobra.sim.check.SimEvent.RequestArrived;
-import org.kingcobra.sim.check.SimEvent.Restored;
-import org.kingcobra.sim.check.SimEvent.Sent;
-import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.SimEvent.Judged;
+import org.kingcobra.sim.internal.event.SimEvent.LinkClosed;
+import org.kingcobra.sim.internal.event.SimEvent.RequestArrived;
+import org.kingcobra.sim.internal.event.SimEvent.Restored;
+import org.kingcobra.sim.internal.event.SimEvent.Sent;
+import org.kingcobra.sim.internal.event.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**

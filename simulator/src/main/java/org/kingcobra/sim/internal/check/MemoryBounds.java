@@ -4,13 +4,13 @@ import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.CheckpointStable;
-import org.kingcobra.sim.check.SimEvent.Started;
-import org.kingcobra.sim.check.SimEvent.UsageSampled;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
+import org.kingcobra.sim.internal.event.SimEvent.Started;
+import org.kingcobra.sim.internal.event.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Violations;
 
 /**
  * Checks {@code bounded-resources}: other nodes cannot make a correct replica keep more than the settings allow. A

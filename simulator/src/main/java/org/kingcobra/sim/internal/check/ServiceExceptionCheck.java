@@ -9,12 +9,12 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
-import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.check.InvariantId;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Violations;
 
 /**
  * Checks {@code service-never-throws}: no service throws an unexpected exception, in a command, a read, a timer, a

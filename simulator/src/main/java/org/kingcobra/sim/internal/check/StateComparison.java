@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Violations;
 
 /**
  * Checks {@code agreement} with the bytes that differ. It compares the whole states of correct replicas at equal

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.SimEvent.Signed;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.SimEvent.Signed;
+import org.kingcobra.sim.internal.event.Violations;
 
 /**
  * Checks {@code agreed-time}, its second half: a command sees a time that is at most the age limit before the slowest

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.envelope.Envelope;
@@ -37,8 +37,8 @@ import org.kingcobra.sim.internal.kernel.Keys;
 import org.kingcobra.sim.internal.kernel.Keys.RealKeys;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /** The keys of a simulated group's replicas, clients and authority, with its genesis, membership and limits. */

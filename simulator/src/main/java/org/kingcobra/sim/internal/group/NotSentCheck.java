@@ -5,8 +5,8 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
-import org.kingcobra.bft.OperationId;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 
 /**

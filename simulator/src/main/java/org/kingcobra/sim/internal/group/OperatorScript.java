@@ -4,13 +4,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.Observer;
-import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.internal.event.Observer;
+import org.kingcobra.sim.internal.event.SimEvent.Signed;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**

@@ -3,7 +3,7 @@ package org.kingcobra.sim.internal.group;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
-import org.kingcobra.sim.check.SimEvent.LinkClosed;
+import org.kingcobra.sim.internal.event.SimEvent.LinkClosed;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The signals that the runtime gives a replica besides messages: closed links and planned stops. */

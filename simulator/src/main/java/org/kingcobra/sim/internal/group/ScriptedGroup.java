@@ -23,17 +23,17 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.Model;
-import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.internal.event.Model;
+import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.EquivocationCheck;
 import org.kingcobra.sim.internal.kernel.Keys;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
-import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Actor;
+import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /**

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
@@ -37,17 +37,17 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.check.SimEvent.Answered;
-import org.kingcobra.sim.check.SimEvent.Blamed;
-import org.kingcobra.sim.check.SimEvent.Read;
-import org.kingcobra.sim.check.SimEvent.ReplyReceived;
-import org.kingcobra.sim.check.SimEvent.Signed;
-import org.kingcobra.sim.check.SimEvent.Unanswered;
+import org.kingcobra.sim.internal.event.SimEvent.Answered;
+import org.kingcobra.sim.internal.event.SimEvent.Blamed;
+import org.kingcobra.sim.internal.event.SimEvent.Read;
+import org.kingcobra.sim.internal.event.SimEvent.ReplyReceived;
+import org.kingcobra.sim.internal.event.SimEvent.Signed;
+import org.kingcobra.sim.internal.event.SimEvent.Unanswered;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
-import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.internal.session.Actor;
 
 /**
  * A client in a simulation, in virtual time. It sends its actor's operations through one or more instances of the

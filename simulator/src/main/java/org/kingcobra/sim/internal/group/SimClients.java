@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.internal.session.Actor;
 
 /** The clients of a simulated group. Their nodes follow those of the replicas. */
 final class SimClients {

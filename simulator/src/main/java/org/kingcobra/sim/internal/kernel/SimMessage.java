@@ -3,7 +3,7 @@ package org.kingcobra.sim.internal.kernel;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.client.ReplicaNotice;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Message;

@@ -9,11 +9,11 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Actor.Script;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Actor;
+import org.kingcobra.sim.internal.session.Actor.Script;
+import org.kingcobra.sim.internal.session.Size;
 
 /**
  * An append-only list, written as a plain state machine. Each reply has the line's position and a digest of all lines

@@ -7,15 +7,15 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Actor;
+import org.kingcobra.sim.internal.session.Size;
 
 /**
  * Honest clients with expensive or large envelopes, beside one with cheap ones. A command names the steps that it costs, and is

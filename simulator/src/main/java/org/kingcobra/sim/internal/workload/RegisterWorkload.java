@@ -4,26 +4,26 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.Context;
+import org.kingcobra.bft.internal.untyped.Context;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Model;
-import org.kingcobra.sim.check.Model.Order;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.Model;
+import org.kingcobra.sim.internal.event.Model.Order;
+import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.workload.RegisterLinearizabilityCheck.Register;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Actor;
+import org.kingcobra.sim.internal.session.Size;
 
 /** A few registers with ordered reads, fast reads, writes and compare-and-set. Their history must be linearizable. */
 public final class RegisterWorkload extends SingleServiceWorkload {

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.OperationId;
-import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.SimEvent.Answered;
-import org.kingcobra.sim.check.SimEvent.Blamed;
-import org.kingcobra.sim.check.SimEvent.ReplyReceived;
+import org.kingcobra.sim.internal.event.SimEvent.Answered;
+import org.kingcobra.sim.internal.event.SimEvent.Blamed;
+import org.kingcobra.sim.internal.event.SimEvent.ReplyReceived;
 
 /**
  * Tests {@code faults-are-reported}: the replicas that a client must blame. A false reply needs a valid signature, and

@@ -12,10 +12,10 @@ import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.SimEvent.CheckpointStable;
-import org.kingcobra.sim.check.SimEvent.Crashed;
-import org.kingcobra.sim.check.SimEvent.Started;
-import org.kingcobra.sim.check.SimEvent.UsageSampled;
+import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
+import org.kingcobra.sim.internal.event.SimEvent.Crashed;
+import org.kingcobra.sim.internal.event.SimEvent.Started;
+import org.kingcobra.sim.internal.event.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 

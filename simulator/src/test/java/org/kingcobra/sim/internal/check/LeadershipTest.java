@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.message.Incarnation;
@@ -19,9 +19,9 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.SimEvent.Judged;
-import org.kingcobra.sim.check.SimEvent.RequestArrived;
-import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.internal.event.SimEvent.Judged;
+import org.kingcobra.sim.internal.event.SimEvent.RequestArrived;
+import org.kingcobra.sim.internal.event.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 
 /**

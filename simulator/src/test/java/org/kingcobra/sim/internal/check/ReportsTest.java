@@ -15,9 +15,9 @@ import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.SimEvent.Crashed;
-import org.kingcobra.sim.check.SimEvent.Reported;
-import org.kingcobra.sim.check.SimEvent.Started;
+import org.kingcobra.sim.internal.event.SimEvent.Crashed;
+import org.kingcobra.sim.internal.event.SimEvent.Reported;
+import org.kingcobra.sim.internal.event.SimEvent.Started;
 
 /** Tests {@code faults-are-reported}: the faults that a correct replica must report, and those that it need not. */
 class ReportsTest {

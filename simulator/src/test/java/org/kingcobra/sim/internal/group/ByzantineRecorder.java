@@ -12,13 +12,13 @@ import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.sim.check.Observer;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Blamed;
-import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.SimEvent.ReceivedFromFaulty;
-import org.kingcobra.sim.check.SimEvent.Reported;
-import org.kingcobra.sim.check.SimEvent.Suspected;
+import org.kingcobra.sim.internal.event.Observer;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Blamed;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.SimEvent.ReceivedFromFaulty;
+import org.kingcobra.sim.internal.event.SimEvent.Reported;
+import org.kingcobra.sim.internal.event.SimEvent.Suspected;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**

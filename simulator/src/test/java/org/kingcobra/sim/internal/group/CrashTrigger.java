@@ -2,11 +2,11 @@ package org.kingcobra.sim.internal.group;
 
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.sim.check.Observer;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.CheckpointStable;
-import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.internal.event.Observer;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 

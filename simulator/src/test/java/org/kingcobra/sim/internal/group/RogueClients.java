@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.message.Message;
@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.internal.event.SimEvent.Signed;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** Clients outside the workload, which send arbitrary requests under keys of their own or under none. */

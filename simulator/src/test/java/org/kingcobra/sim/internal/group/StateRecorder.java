@@ -6,11 +6,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.sim.check.Observer;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.CheckpointStable;
-import org.kingcobra.sim.check.SimEvent.Restored;
-import org.kingcobra.sim.check.SimEvent.StateHashed;
+import org.kingcobra.sim.internal.event.Observer;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
+import org.kingcobra.sim.internal.event.SimEvent.Restored;
+import org.kingcobra.sim.internal.event.SimEvent.StateHashed;
 
 /** Records each replica's state transfers, and its state at each checkpoint. */
 public final class StateRecorder implements Observer {

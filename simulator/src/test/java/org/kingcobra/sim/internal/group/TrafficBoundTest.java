@@ -9,13 +9,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.InvariantId;
-import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 class TrafficBoundTest {

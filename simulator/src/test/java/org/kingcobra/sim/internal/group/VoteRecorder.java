@@ -11,9 +11,9 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.sim.check.Observer;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Sent;
+import org.kingcobra.sim.internal.event.Observer;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** Records each replica's votes for each slot, over all crashes and incarnations. */

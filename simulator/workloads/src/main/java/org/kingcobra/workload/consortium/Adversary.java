@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.fault.Behavior;

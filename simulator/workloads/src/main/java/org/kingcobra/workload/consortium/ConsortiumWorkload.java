@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.model.Invariants;
-import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.internal.group.FaultEpisodes;

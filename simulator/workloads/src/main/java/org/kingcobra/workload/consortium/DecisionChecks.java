@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
+import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
 

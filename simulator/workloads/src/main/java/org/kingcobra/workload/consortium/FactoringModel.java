@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.Permit;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;

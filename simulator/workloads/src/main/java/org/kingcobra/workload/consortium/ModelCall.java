@@ -1,6 +1,6 @@
 package org.kingcobra.workload.consortium;
 
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.client.RelayedEnvelope;
 import org.kingcobra.bft.internal.client.ReplicaKeys;
 import org.kingcobra.bft.internal.envelope.Envelope;

@@ -6,7 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.observe.ForwardingClient;
 import org.kingcobra.bft.model.Identity;

@@ -14,14 +14,14 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.mac.LedgerService;
-import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.check.InvariantId;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.SimEvent.ReplicaState;
-import org.kingcobra.sim.check.SimEvent.RunEnded;
-import org.kingcobra.sim.check.Violations;
-import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.internal.event.SimEvent;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.SimEvent.ReplicaState;
+import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
+import org.kingcobra.sim.internal.event.Violations;
+import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.workload.consortium.InvariantViolationException;
 
 /**

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -40,7 +40,7 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.internal.session.Setting;
 
 /**
  * The requests of all clients, who know each other's coins. They fill accounts with dust, pay whole balances, and flood

@@ -5,15 +5,15 @@ import java.util.Optional;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.sim.check.Check;
-import org.kingcobra.sim.check.Model;
-import org.kingcobra.sim.check.Model.Order;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.sim.internal.event.Model;
+import org.kingcobra.sim.internal.event.Model.Order;
+import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.internal.session.Actor;
+import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.workload.Workload;
 
 /** The ledger, with any request from any key, the worst coins and small limits. A model judges each answer and event. */

@@ -5,7 +5,7 @@ import com.google.common.primitives.Longs;
 import java.time.Duration;
 import java.time.Instant;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
-import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.internal.session.Setting;
 
 /**
  * The replicas' clocks. They begin in 2026. In some groups they run so fast that hours or days pass between two

@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
@@ -39,7 +39,7 @@ import org.kingcobra.market.PurchaseOrder;
 import org.kingcobra.market.RequestId;
 import org.kingcobra.market.ServiceRequest;
 import org.kingcobra.market.ServiceRequest.RequestState;
-import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**

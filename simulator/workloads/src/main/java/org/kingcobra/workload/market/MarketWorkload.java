@@ -5,9 +5,9 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.workload.market.Participant.Role;
 import org.kingcobra.workload.market.ReadingActivity.Standing;
 

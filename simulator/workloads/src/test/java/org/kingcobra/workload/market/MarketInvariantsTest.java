@@ -14,11 +14,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
@@ -46,9 +46,9 @@ import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.market.MarketService;
 import org.kingcobra.sim.check.InvariantId;
-import org.kingcobra.sim.check.Model.Order;
-import org.kingcobra.sim.check.SimEvent.Executed;
-import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.event.Model.Order;
+import org.kingcobra.sim.internal.event.SimEvent.Executed;
+import org.kingcobra.sim.internal.event.Violations;
 
 /** Feeds the services and their model different commands, and expects the invariants to notice. */
 class MarketInvariantsTest {

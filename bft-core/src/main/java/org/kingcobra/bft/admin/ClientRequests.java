@@ -1,0 +1,129 @@
+package org.kingcobra.bft.admin;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.admin.Permit.KeyRecovery;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.Namespace;
+
+/**
+ * The requests that permit clients and replace their keys (key rotation and account recovery). Every group answers them. Send them
+ * with {@link Client#call}; {@code Invocation.call} refuses the commands.
+ *
+ * <pre>{@code
+ * Identity phone = Identities.wellKnown("ada's phone");
+ * client.call(ClientRequests.PermitClient.signedBy(phone, client.groupId(), "acme", Permit.KeyRecovery.BY_PARTY));
+ * }</pre>
+ *
+ * <p>In a group of one owner, the authority has the role of a party with an empty name, and needs its threshold of approvals.
+ * A sender without the right gets {@link CoreStatus#NOT_THE_AUTHORITY}. Other refusals are {@link CoreStatus#PERMIT_REFUSED} and
+ * {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}.
+ */
+@Namespace(ClientRequests.NAME)
+public final class ClientRequests {
+
+    /** The namespace of these requests. */
+    public static final String NAME = "clients";
+
+    private ClientRequests() {}
+
+    /**
+     * From a party or its registrar: serve a client as one of that party. It answers with the client's id, and is safe to repeat.
+     * Only the party itself reinstates a revoked client, so that nobody escapes by signing up again. The first consent still holds then.
+     *
+     * @param key a new key, or the current key of a client that was revoked, or whose party has left
+     * @param recovery a later permit cannot change it
+     * @param consent the key's signature of {@link #statement}
+     */
+    public record PermitClient(ClientId key, String party, KeyRecovery recovery, ByteString consent)
+            implements Command<ClientId> {
+
+        /** The command with the key's consent. It holds no secret, so the key's owner can hand it to a registrar. */
+        public static PermitClient signedBy(Identity key, Digest groupId, String party, KeyRecovery recovery) {
+            return new PermitClient(key.id(), party, recovery, key.sign(statement(groupId, party, recovery)));
+        }
+
+        /** The digest that a key signs to become a client of a party. */
+        public static Digest statement(Digest groupId, String party, KeyRecovery recovery) {
+            return Digest.hasher()
+                    .addSized(ByteString.copyFromUtf8("kingcobra permit 1"))
+                    .add(groupId)
+                    .addSized(ByteString.copyFromUtf8(party))
+                    .addSized(ByteString.copyFromUtf8(recovery.name()))
+                    .digest();
+        }
+    }
+
+    /**
+     * From a party or its registrar: stop serving a client of that party, and end its role. It keeps all that it owns.
+     * If a party names another party's client, this proposes a ban.
+     */
+    public record RevokeClient(ClientId client) implements Command<Done> {}
+
+    /**
+     * Gives a client a new key. The client keeps its id, its state and its sanctions, and the old key can send nothing afterwards.
+     * The standard services no longer accept its signatures either, such as payment slips that are still unredeemed.
+     * The client's current key may send it. With {@link KeyRecovery#BY_PARTY}, so may the party and its recovery registrars.
+     *
+     * @param client the client's id
+     * @param newKey a key that has never been used in this group, not even as a payee. A service that keeps something for
+     *     that key can refuse this command in a {@code Definition.on} listener, as the ledger does
+     * @param proof the new key's signature of {@link #statement}, so that a mistyped key loses nothing
+     */
+    public record ReplaceKey(ClientId client, ClientId newKey, ByteString proof) implements Command<Done> {
+
+        /** The command with the new key's proof of possession. It holds no secret. */
+        public static ReplaceKey signedBy(Identity newKey, Digest groupId, ClientId client) {
+            return new ReplaceKey(client, newKey.id(), newKey.sign(statement(groupId, client)));
+        }
+
+        /** The digest that a key signs to become the key of a client. */
+        public static Digest statement(Digest groupId, ClientId client) {
+            return Digest.hasher()
+                    .addSized(ByteString.copyFromUtf8("kingcobra successor key 1"))
+                    .add(groupId)
+                    .add(client.key())
+                    .digest();
+        }
+    }
+
+    /** From a party: make one of its permitted clients a registrar, or an ordinary client again. */
+    public record AssignRole(ClientId client, Permit.Role role) implements Command<Done> {}
+
+    /**
+     * From a party, after a theft: revoke its clients whose {@linkplain Permit#issuer issuer} acted from a batch on, and has since lost its
+     * right. It answers with those of one page. Their storage quota is returned if the issuer is a former key of the party, or is banned.
+     *
+     * @param after empty at first, and then {@link PermitPage#next}
+     */
+    public record DropPermits(long sinceBatch, Optional<ClientId> after) implements Command<PermitPage> {}
+
+    /** Asks for the id of the client whose current or former key this is. Any other key is its own id. */
+    public record ClientOf(ClientId key) implements Query<ClientId> {}
+
+    /** Asks for a client's record. It is empty unless the reader is that client, its party or a registrar of its party. */
+    public record PermitOf(ClientId client) implements Query<Optional<Permit>> {}
+
+    /**
+     * From a party: asks for its clients, including revoked ones.
+     *
+     * @param after empty at first, and then {@link PermitPage#next}
+     */
+    public record ListPermits(Optional<ClientId> after) implements Query<PermitPage> {}
+
+    /**
+     * Some permits, in the order of their clients' ids.
+     *
+     * @param permits may be empty before the last page
+     * @param next where to continue; empty after the last page
+     */
+    public record PermitPage(List<Permit> permits, Optional<ClientId> next) {}
+}
