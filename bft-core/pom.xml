@@ -10,7 +10,7 @@
     </parent>
     <artifactId>bft-core</artifactId>
     <name>KingCobra :: bft-core</name>
-    <description>The ordering protocol, the replica, typed services, identities and the client.</description>
+    <description>The replica, its storage and network, typed services, identities and the client.</description>
 
     <properties>
         <module.name>org.kingcobra.bft</module.name>
@@ -19,6 +19,10 @@
     </properties>
 
     <dependencies>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>bft-protocol</artifactId>
+        </dependency>
         <dependency>
             <groupId>com.google.protobuf</groupId>
             <artifactId>protobuf-java</artifactId>
@@ -104,6 +108,13 @@
             <plugin>
                 <groupId>io.github.ascopes</groupId>
                 <artifactId>protobuf-maven-plugin</artifactId>
+                <configuration>
+                    <!-- The protocol's jar has the same files, and protoc refuses to find one twice. -->
+                    <ignoreProjectDependencies>true</ignoreProjectDependencies>
+                    <importPaths>
+                        <importPath>${project.basedir}/protocol/src/main/protobuf</importPath>
+                    </importPaths>
+                </configuration>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>

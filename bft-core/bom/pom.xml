@@ -22,6 +22,11 @@
         <dependencies>
             <dependency>
                 <groupId>org.kingcobra</groupId>
+                <artifactId>bft-protocol</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.kingcobra</groupId>
                 <artifactId>bft-core</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -45,6 +45,10 @@
             </resource>
             <!-- The launcher patches and compiles these sources at run time, to plant bugs. -->
             <resource>
+                <directory>../../bft-core/protocol/src/main/java</directory>
+                <targetPath>planted/sources</targetPath>
+            </resource>
+            <resource>
                 <directory>../../bft-core/src/main/java</directory>
                 <targetPath>planted/sources</targetPath>
                 <includes>

@@ -32,7 +32,7 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceZone;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.court.CourtCommands.Contest;

@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.util.JdkProvider;
+import org.kingcobra.bft.internal.bytes.JdkProvider;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 

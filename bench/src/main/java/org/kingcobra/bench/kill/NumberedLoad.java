@@ -13,7 +13,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.untyped.Mounts;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 
 /** Operations with distinct random numbers. The group sums them up, so one that is lost or done twice changes the sum. */

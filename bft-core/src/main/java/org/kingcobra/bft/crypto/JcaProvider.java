@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import org.kingcobra.bft.internal.util.JdkProvider;
+import org.kingcobra.bft.internal.bytes.JdkProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

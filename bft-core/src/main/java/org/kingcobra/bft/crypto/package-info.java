@@ -13,3 +13,4 @@
 package org.kingcobra.bft.crypto;
 
 import org.jspecify.annotations.NullMarked;
+import org.kingcobra.bft.model.SignatureCheck;

@@ -37,7 +37,7 @@ import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.events.PositionLostException.Reason;
-import org.kingcobra.bft.internal.text.TypeCheck;
+import org.kingcobra.bft.internal.util.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.typed.ReadEvents.Outcome;
 import org.kingcobra.bft.internal.typed.ReadEvents.Position;

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.text.TextType;
+import org.kingcobra.bft.internal.util.text.TextType;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
 import org.kingcobra.bft.schema.ApiSchema.Form;

@@ -28,7 +28,7 @@ import org.kingcobra.bft.schema.Shape.ListOf;
 import org.kingcobra.bft.schema.Shape.OptionalOf;
 import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.WorkMeter;
 

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.internal.util.BoundedProtoParser;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.schema.Shape.Case;
 import org.kingcobra.bft.schema.Shape.Converted;

@@ -5,7 +5,7 @@ import com.google.common.primitives.Longs;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.internal.untyped.Context;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;

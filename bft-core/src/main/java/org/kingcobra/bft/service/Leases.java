@@ -16,7 +16,7 @@ import java.util.function.ToLongFunction;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.LeasedMap.Terms;
 import org.kingcobra.bft.state.Accounts;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;

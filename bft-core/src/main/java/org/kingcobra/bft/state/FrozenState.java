@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.kingcobra.bft.internal.wire.CollectionSummary;
-import org.kingcobra.bft.internal.wire.SpaceSummary;
-import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.internal.util.wire.CollectionSummary;
+import org.kingcobra.bft.internal.util.wire.SpaceSummary;
+import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page.PageList;
 

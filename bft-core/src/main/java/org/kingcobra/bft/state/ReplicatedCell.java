@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.Page.PageList;
 
 /** One replicated, immutable value. {@link StateSpace#cell} creates it. */

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.internal.codec.Codec;
 
 /**
  * A replicated, sorted map of immutable values. {@link StateSpace#map} creates it.

@@ -5,9 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.wire.CollectionSummary;
-import org.kingcobra.bft.internal.wire.SpaceSummary;
-import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.internal.util.wire.CollectionSummary;
+import org.kingcobra.bft.internal.util.wire.SpaceSummary;
+import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.model.MalformedStateException;
 
 /**

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;

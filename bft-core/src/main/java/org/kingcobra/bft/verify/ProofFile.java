@@ -12,7 +12,7 @@ import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.receipt.Cbor;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;

@@ -26,9 +26,9 @@ import org.kingcobra.bft.internal.net.NetworkThreads;
 import org.kingcobra.bft.internal.net.TlsContexts;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
-import org.kingcobra.bft.internal.wire.FrameKind;
-import org.kingcobra.bft.internal.wire.Lane;
-import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.internal.util.wire.FrameKind;
+import org.kingcobra.bft.internal.util.wire.Lane;
+import org.kingcobra.bft.internal.util.wire.LinkHello;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.testing.FreeAddresses;
 

@@ -28,9 +28,9 @@ import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.net.TlsCredential;
-import org.kingcobra.bft.internal.wire.FrameKind;
-import org.kingcobra.bft.internal.wire.Lane;
-import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.internal.util.wire.FrameKind;
+import org.kingcobra.bft.internal.util.wire.Lane;
+import org.kingcobra.bft.internal.util.wire.LinkHello;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 

@@ -22,10 +22,10 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.untyped.Mounts;
-import org.kingcobra.bft.internal.wire.FrameKind;
-import org.kingcobra.bft.internal.wire.Lane;
-import org.kingcobra.bft.internal.wire.LinkRead;
-import org.kingcobra.bft.internal.wire.LinkReadReply;
+import org.kingcobra.bft.internal.util.wire.FrameKind;
+import org.kingcobra.bft.internal.util.wire.Lane;
+import org.kingcobra.bft.internal.util.wire.LinkRead;
+import org.kingcobra.bft.internal.util.wire.LinkReadReply;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.testing.LoopbackGroup;
 

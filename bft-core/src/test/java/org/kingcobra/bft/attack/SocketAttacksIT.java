@@ -51,9 +51,9 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.net.TlsCredential;
-import org.kingcobra.bft.internal.wire.FrameKind;
-import org.kingcobra.bft.internal.wire.Lane;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.internal.util.wire.FrameKind;
+import org.kingcobra.bft.internal.util.wire.Lane;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 

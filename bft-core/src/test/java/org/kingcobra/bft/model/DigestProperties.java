@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
-import org.kingcobra.bft.internal.util.ByteStrings;
+import org.kingcobra.bft.internal.bytes.ByteStrings;
 
 /** A digest is the SHA-256 of the added bytes, regardless of their pieces and their memory. */
 class DigestProperties {

@@ -28,7 +28,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
-import org.kingcobra.bft.internal.text.Currencies;
+import org.kingcobra.bft.internal.util.text.Currencies;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.WorkMeter;

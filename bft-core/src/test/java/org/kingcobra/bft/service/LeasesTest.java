@@ -16,7 +16,7 @@ import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.service.LeasedMap.Terms;
 import org.kingcobra.bft.service.Leases.Admission;
 import org.kingcobra.bft.service.Leases.Outcome;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 

@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.receipt.BatchEntry;
 import org.kingcobra.bft.internal.receipt.CoseReceipt;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
-import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;

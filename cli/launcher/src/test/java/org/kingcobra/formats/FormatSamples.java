@@ -34,7 +34,7 @@ import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.transfer.Manifest;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;

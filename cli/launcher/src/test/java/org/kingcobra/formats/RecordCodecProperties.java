@@ -42,7 +42,7 @@ import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.internal.store.SortKey;
-import org.kingcobra.bft.internal.text.TextType;
+import org.kingcobra.bft.internal.util.text.TextType;
 import org.kingcobra.bft.internal.typed.KeyCodec;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;

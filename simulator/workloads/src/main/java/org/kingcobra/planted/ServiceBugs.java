@@ -154,7 +154,7 @@ final class ServiceBugs {
                         "rotation-without-the-old-key",
                         "a planned key rotation runs without the approval of its party, so a swapped card takes a rival's key",
                         new Edit(
-                                "org.kingcobra.bft.membership.AuthorityCommands",
+                                "org.kingcobra.bft.authority.AuthorityCommands",
                                 "!encoded.getLostKeyOf().equals(party)",
                                 "false")),
                 bug(

@@ -36,11 +36,11 @@ import org.kingcobra.bft.internal.observe.RequestLabels;
 import org.kingcobra.bft.internal.observe.RequestLabels.ClaimedName;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.internal.typed.ReadEvents;
-import org.kingcobra.bft.internal.util.BoundedProtoParser;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.util.CallScope;
-import org.kingcobra.bft.internal.wire.CoreCommandProto;
-import org.kingcobra.bft.internal.wire.LinkRelayReply;
-import org.kingcobra.bft.internal.wire.OrderedRead;
+import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
+import org.kingcobra.bft.internal.util.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.util.wire.OrderedRead;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.ApiSchema;
 

@@ -1,6 +1,6 @@
 package org.kingcobra.http.internal;
 
-import static org.kingcobra.bft.internal.util.ByteStrings.hex;
+import static org.kingcobra.bft.internal.bytes.ByteStrings.hex;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;

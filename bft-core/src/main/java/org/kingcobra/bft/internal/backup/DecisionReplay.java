@@ -26,7 +26,7 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.internal.wire.HeadProto;
+import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.model.MalformedStateException;

@@ -13,7 +13,7 @@ import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.internal.client.ReplyCollector.Dispute;
 import org.kingcobra.bft.internal.client.ReplyCollector.ReplicaAnswer;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 

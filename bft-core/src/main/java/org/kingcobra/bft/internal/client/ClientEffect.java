@@ -8,7 +8,7 @@ import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 
 /**
  * An action that a {@link ClientCore} asks of its shell. The shell performs the actions in order.

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.util.BoundedProtoParser;
-import org.kingcobra.bft.internal.wire.EnvelopeReply;
-import org.kingcobra.bft.internal.wire.Leaf;
-import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
+import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.util.wire.Leaf;
+import org.kingcobra.bft.internal.util.wire.OperationResult;
 import org.kingcobra.bft.model.ClientInstance;
 
 /**

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.client.ReplyCollector.Position;
 import org.kingcobra.bft.internal.client.ReplyCollector.ReplicaAnswer;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
-import org.kingcobra.bft.internal.util.BoundedProtoParser;
-import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
+import org.kingcobra.bft.internal.util.wire.Attestation;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Limits;
 

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.envelope.Envelope;
-import org.kingcobra.bft.internal.wire.LinkRelayOffer;
-import org.kingcobra.bft.internal.wire.LinkRelayReply;
-import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
+import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.util.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.util.wire.LinkRelayReply.Verdict;
 import org.kingcobra.bft.model.Digest;
 
 /**

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.client;
 
 import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Decoded;
 

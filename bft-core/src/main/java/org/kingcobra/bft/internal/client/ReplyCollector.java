@@ -16,7 +16,7 @@ import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.status.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Decoded;

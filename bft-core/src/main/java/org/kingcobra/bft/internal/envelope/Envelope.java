@@ -10,7 +10,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.util.ByteStrings;
+import org.kingcobra.bft.internal.bytes.ByteStrings;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;

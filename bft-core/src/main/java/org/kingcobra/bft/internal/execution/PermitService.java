@@ -24,7 +24,7 @@ import org.kingcobra.bft.admin.Permit.State;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.governance.PermitTable;
 import org.kingcobra.bft.internal.governance.PermitTable.Reserve;
 import org.kingcobra.bft.internal.text.CoreReason;

@@ -11,7 +11,7 @@ import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.untyped.RequestedOperation;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.session.ClientSession;

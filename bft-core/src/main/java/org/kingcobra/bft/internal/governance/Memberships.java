@@ -12,10 +12,10 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Roster;
-import org.kingcobra.bft.internal.wire.MembershipProto;
-import org.kingcobra.bft.internal.wire.MembershipsState;
+import org.kingcobra.bft.internal.util.wire.MembershipProto;
+import org.kingcobra.bft.internal.util.wire.MembershipsState;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 
 /**
  * The memberships before and after the last change, as replicated state, and each replica's last REJOIN.

@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.store.StorageUsage;
 import org.kingcobra.bft.internal.typed.StorageQuota;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.state.ReplicatedMap;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.kingcobra.bft.internal.wire.StartsState;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.util.wire.StartsState;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 

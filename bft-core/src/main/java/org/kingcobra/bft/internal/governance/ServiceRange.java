@@ -8,8 +8,8 @@ import com.google.common.collect.Sets;
 import java.util.Comparator;
 import java.util.List;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.wire.AnnouncementProto;
-import org.kingcobra.bft.internal.wire.ServiceProto;
+import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
+import org.kingcobra.bft.internal.util.wire.ServiceProto;
 import org.kingcobra.bft.model.Digest;
 
 /**

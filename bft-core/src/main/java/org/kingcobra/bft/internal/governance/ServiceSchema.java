@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.typed.Dispatcher;
-import org.kingcobra.bft.internal.wire.FingerprintProto;
+import org.kingcobra.bft.internal.util.wire.FingerprintProto;
 
 /**
  * The fingerprints of a typed service's declarations and settings, in a few versions. The group records those of the

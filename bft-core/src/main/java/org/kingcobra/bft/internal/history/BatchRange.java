@@ -8,8 +8,8 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.internal.util.wire.Attestation;
+import org.kingcobra.bft.internal.util.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.model.Digest;
 
 /**

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.history;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.bft.internal.util.ByteStrings.checksum;
+import static org.kingcobra.bft.internal.bytes.ByteStrings.checksum;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -17,13 +17,13 @@ import java.util.zip.InflaterInputStream;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.MessageCodec;
-import org.kingcobra.bft.internal.util.BoundedProtoParser;
-import org.kingcobra.bft.internal.wire.CoreCommandProto;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
+import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
-import org.kingcobra.bft.internal.wire.HistoryBatchProto;
-import org.kingcobra.bft.internal.wire.HistoryBatchesProto;
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
-import org.kingcobra.bft.internal.wire.HistoryEntryProto;
+import org.kingcobra.bft.internal.util.wire.HistoryBatchProto;
+import org.kingcobra.bft.internal.util.wire.HistoryBatchesProto;
+import org.kingcobra.bft.internal.util.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.internal.util.wire.HistoryEntryProto;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
 

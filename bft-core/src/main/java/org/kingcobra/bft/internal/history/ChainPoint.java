@@ -6,7 +6,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.backup.Successor;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.message.Batch;
-import org.kingcobra.bft.internal.wire.HeadProto;
+import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 
 /** The chain head after a batch. It covers every envelope, answer and event since the group's bootstrap. */

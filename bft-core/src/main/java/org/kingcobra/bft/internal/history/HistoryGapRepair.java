@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.message.Membership;
-import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.internal.util.wire.HistoryRequestProto;
 import org.kingcobra.bft.model.Usage;
 
 /**

@@ -36,7 +36,7 @@ import org.kingcobra.bft.internal.history.BatchRangeIndex.Piece;
 import org.kingcobra.bft.internal.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.wire.HeadProto;
+import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;

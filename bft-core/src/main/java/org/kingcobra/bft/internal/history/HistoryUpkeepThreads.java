@@ -16,8 +16,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.internal.wire.HeadProto;
-import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.internal.util.wire.HeadProto;
+import org.kingcobra.bft.internal.util.wire.HistoryRequestProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.Snapshot;
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.internal.util.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;

@@ -10,8 +10,8 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.transfer.Manifest;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.wire.CertificateProto;
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
-import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.internal.util.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 

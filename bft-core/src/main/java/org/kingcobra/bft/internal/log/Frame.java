@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.zip.CRC32C;
-import org.kingcobra.bft.internal.util.ByteStrings;
+import org.kingcobra.bft.internal.bytes.ByteStrings;
 
 /**
  * The on-disk format of one entry in a log file.

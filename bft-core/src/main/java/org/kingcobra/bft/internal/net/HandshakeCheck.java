@@ -1,9 +1,9 @@
 package org.kingcobra.bft.internal.net;
 
 import java.util.Optional;
-import org.kingcobra.bft.internal.wire.Lane;
-import org.kingcobra.bft.internal.wire.LinkHello;
-import org.kingcobra.bft.internal.wire.LinkHelloOrBuilder;
+import org.kingcobra.bft.internal.util.wire.Lane;
+import org.kingcobra.bft.internal.util.wire.LinkHello;
+import org.kingcobra.bft.internal.util.wire.LinkHelloOrBuilder;
 import org.kingcobra.bft.model.Digest;
 
 /** Judges the first frames of a connection. Each method returns the reason for a refusal, if there is one. */

@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.internal.util.wire.Lane;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import java.net.ProtocolException;
 import java.util.Optional;
-import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.util.wire.FrameKind;
 
 /** One frame of a connection: four bytes of length, one byte of kind, and the payload. */
 public record Packet(FrameKind kind, ByteString payload) {

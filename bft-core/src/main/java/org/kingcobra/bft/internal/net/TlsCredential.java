@@ -1,6 +1,6 @@
 package org.kingcobra.bft.internal.net;
 
-import static org.kingcobra.bft.internal.util.ByteStrings.hex;
+import static org.kingcobra.bft.internal.bytes.ByteStrings.hex;
 
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayInputStream;
@@ -30,7 +30,7 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.util.JdkProvider;
+import org.kingcobra.bft.internal.bytes.JdkProvider;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;

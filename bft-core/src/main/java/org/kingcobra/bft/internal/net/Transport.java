@@ -31,9 +31,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
-import org.kingcobra.bft.internal.wire.FrameKind;
-import org.kingcobra.bft.internal.wire.Lane;
-import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.internal.util.wire.FrameKind;
+import org.kingcobra.bft.internal.util.wire.Lane;
+import org.kingcobra.bft.internal.util.wire.LinkHello;
 import org.kingcobra.bft.model.ClientId;
 
 /**

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.kingcobra.bft.internal.wire.FrameKind;
-import org.kingcobra.bft.internal.wire.LinkHello;
+import org.kingcobra.bft.internal.util.wire.FrameKind;
+import org.kingcobra.bft.internal.util.wire.LinkHello;
 import org.kingcobra.bft.model.ClientId;
 
 /** The callbacks of a {@link Transport} to its owner. All methods run on the event loop and must not block. */

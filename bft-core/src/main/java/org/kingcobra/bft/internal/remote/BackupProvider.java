@@ -38,7 +38,7 @@ import org.kingcobra.bft.internal.embedded.EmbeddedGroup;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
-import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;

@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.replica.BootRecords;
 import org.kingcobra.bft.internal.replica.Startup;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.util.FolderLock;
-import org.kingcobra.bft.internal.wire.BootRecord;
+import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.model.Digest;
 
 /** The file {@code boots/record} in a replica's folder, and the lock on that folder. {@link Startup} decides its contents. */

@@ -12,8 +12,8 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.internal.wire.BackupRequest;
-import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.util.wire.BackupRequest;
+import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.model.Identity;
 
 /** Fetches one recent batch from a group's logs. That needs no agreement on results, so it also works after a split. */

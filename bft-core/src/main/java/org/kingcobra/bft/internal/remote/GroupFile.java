@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.remote;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.bft.internal.util.ByteStrings.hex;
+import static org.kingcobra.bft.internal.bytes.ByteStrings.hex;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.internal.history.HistoryUpkeep;
 import org.kingcobra.bft.internal.runtime.Inbox;
-import org.kingcobra.bft.internal.wire.BackupRequest;
-import org.kingcobra.bft.internal.wire.BackupResponse;
-import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.internal.util.wire.BackupRequest;
+import org.kingcobra.bft.internal.util.wire.BackupResponse;
+import org.kingcobra.bft.internal.util.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Usage;
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
-import org.kingcobra.bft.internal.wire.LinkReport;
+import org.kingcobra.bft.internal.util.wire.LinkReport;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 

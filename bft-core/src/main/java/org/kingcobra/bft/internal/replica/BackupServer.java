@@ -8,9 +8,9 @@ import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.internal.transfer.StateTransfer;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
-import org.kingcobra.bft.internal.wire.BackupRequest;
-import org.kingcobra.bft.internal.wire.BackupResponse;
-import org.kingcobra.bft.internal.wire.LinkMark;
+import org.kingcobra.bft.internal.util.wire.BackupRequest;
+import org.kingcobra.bft.internal.util.wire.BackupResponse;
+import org.kingcobra.bft.internal.util.wire.LinkMark;
 
 /**
  * Answers the requests of a client that takes a backup. It serves the snapshot of a stable checkpoint, and the batches

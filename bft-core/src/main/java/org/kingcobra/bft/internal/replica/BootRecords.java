@@ -3,8 +3,8 @@ package org.kingcobra.bft.internal.replica;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.Optional;
-import org.kingcobra.bft.internal.wire.BootRecord;
-import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
+import org.kingcobra.bft.internal.util.wire.BootRecord;
+import org.kingcobra.bft.internal.util.wire.BootRecord.Verdict;
 import org.kingcobra.bft.model.Digest;
 
 /**

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.replica;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;

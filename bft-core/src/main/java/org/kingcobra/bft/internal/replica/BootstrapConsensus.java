@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.kingcobra.bft.internal.wire.BootRecord;
-import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
-import org.kingcobra.bft.internal.wire.LinkWitness;
+import org.kingcobra.bft.internal.util.wire.BootRecord;
+import org.kingcobra.bft.internal.util.wire.BootRecord.Verdict;
+import org.kingcobra.bft.internal.util.wire.LinkWitness;
 import org.kingcobra.bft.model.GroupSize;
 
 /**

@@ -2,7 +2,7 @@ package org.kingcobra.bft.internal.replica;
 
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.Slot;

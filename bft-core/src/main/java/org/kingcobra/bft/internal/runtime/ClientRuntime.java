@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * The threads, the memory limits and the retry timer of a group's clients. A subclass adds the path to the replicas: within the JVM,

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.client.ReplicaNotice;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 

@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.EntryPages;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.Page;

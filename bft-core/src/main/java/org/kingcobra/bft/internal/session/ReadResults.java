@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.util.wire.OperationResult;
 
 /** Encodes the answers to unordered reads. Equal answers give equal bytes. */
 public final class ReadResults {

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.StateSpace;
 

@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 
 /** The key of an entry in a {@link RunMap}, or a bound between keys. Keys sort by their unsigned bytes. */
 public final class SortKey implements Comparable<SortKey> {

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.store;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;

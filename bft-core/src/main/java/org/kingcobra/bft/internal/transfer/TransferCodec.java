@@ -5,13 +5,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.MessageLimits;
-import org.kingcobra.bft.internal.util.BoundedProtoParser;
-import org.kingcobra.bft.internal.wire.AskChunkProto;
-import org.kingcobra.bft.internal.wire.FoundChunkProto;
-import org.kingcobra.bft.internal.wire.FoundManifestProto;
-import org.kingcobra.bft.internal.wire.ManifestProto;
-import org.kingcobra.bft.internal.wire.NewestCheckpointProto;
-import org.kingcobra.bft.internal.wire.TransferMessageProto;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
+import org.kingcobra.bft.internal.util.wire.AskChunkProto;
+import org.kingcobra.bft.internal.util.wire.FoundChunkProto;
+import org.kingcobra.bft.internal.util.wire.FoundManifestProto;
+import org.kingcobra.bft.internal.util.wire.ManifestProto;
+import org.kingcobra.bft.internal.util.wire.NewestCheckpointProto;
+import org.kingcobra.bft.internal.util.wire.TransferMessageProto;
 import org.kingcobra.bft.model.Digest;
 
 /** Encodes and decodes the messages of state transfer. Decoding never throws: malformed bytes give an empty result. */

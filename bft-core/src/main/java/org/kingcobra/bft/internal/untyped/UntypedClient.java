@@ -22,7 +22,7 @@ import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**

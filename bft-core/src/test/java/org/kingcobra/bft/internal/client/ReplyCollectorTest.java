@@ -16,10 +16,10 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.ReplyCollector.Contradictions;
-import org.kingcobra.bft.internal.wire.EnvelopeReply;
-import org.kingcobra.bft.internal.wire.Leaf;
-import org.kingcobra.bft.internal.wire.OperationResult;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.util.wire.Leaf;
+import org.kingcobra.bft.internal.util.wire.OperationResult;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 
 class ReplyCollectorTest {

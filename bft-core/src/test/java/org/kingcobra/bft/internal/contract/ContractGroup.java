@@ -25,7 +25,7 @@ import org.kingcobra.bft.internal.embedded.LocalGroup;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.Links;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
 

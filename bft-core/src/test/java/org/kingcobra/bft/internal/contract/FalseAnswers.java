@@ -5,8 +5,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.kingcobra.bft.internal.wire.EnvelopeReply;
-import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.util.wire.Leaf;
 
 /** Makes replicas sign results that they have not executed. */
 public final class FalseAnswers {

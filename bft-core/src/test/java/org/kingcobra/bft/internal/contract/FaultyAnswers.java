@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.runtime.Links;
-import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.Attestation;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 
 /** Makes replicas sign false answers. */
 public interface FaultyAnswers {

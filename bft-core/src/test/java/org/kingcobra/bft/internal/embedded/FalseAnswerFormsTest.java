@@ -24,10 +24,10 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.runtime.Links;
-import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.Leaf;
-import org.kingcobra.bft.internal.wire.SignedReply;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.internal.util.wire.Attestation;
+import org.kingcobra.bft.internal.util.wire.Leaf;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 

@@ -38,7 +38,7 @@ import org.kingcobra.bft.internal.execution.Shop;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 
 /** Services change in an embedded group: while it runs, and between two starts from its folder. */
 class UpgradeIT {

@@ -47,7 +47,7 @@ import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.replica.EventFanOut;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;

@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.governance.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.receipt.MerkleTree;
-import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;

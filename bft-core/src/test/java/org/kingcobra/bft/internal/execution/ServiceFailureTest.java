@@ -30,7 +30,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;

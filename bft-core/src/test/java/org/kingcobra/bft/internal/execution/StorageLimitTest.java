@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;

@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.testing.ServiceHarness;

@@ -20,7 +20,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.internal.util.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.Digest;
 

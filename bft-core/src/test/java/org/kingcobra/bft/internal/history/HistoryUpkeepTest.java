@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.internal.util.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Usage;
 

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
-import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.state.LostPageException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;

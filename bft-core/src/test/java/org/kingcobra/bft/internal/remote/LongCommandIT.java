@@ -22,7 +22,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Stateless;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.Transport;
-import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.testing.LoopbackGroup;
 
 /** A replica's thread runs the event loop, and yet the network keeps working while a command holds that thread. */

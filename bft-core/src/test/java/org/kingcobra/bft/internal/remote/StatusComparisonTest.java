@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
-import org.kingcobra.bft.internal.wire.LinkReport;
+import org.kingcobra.bft.internal.util.wire.LinkReport;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 

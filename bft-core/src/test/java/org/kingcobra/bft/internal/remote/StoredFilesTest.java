@@ -18,7 +18,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
-import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
+import org.kingcobra.bft.internal.util.wire.BootRecord.Verdict;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;

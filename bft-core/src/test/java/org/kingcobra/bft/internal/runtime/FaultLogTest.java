@@ -12,7 +12,7 @@ import org.kingcobra.bft.status.ReplicaFault.Kind;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;

@@ -26,7 +26,7 @@ import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.session.ReadResults;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Identity;
 
 /** BUSY and unordered reads, against replicas that the test plays. */

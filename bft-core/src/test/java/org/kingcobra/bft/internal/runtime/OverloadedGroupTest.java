@@ -21,7 +21,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.contract.ContractSupport;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 
 /** BUSY on its way from real replicas to the client. */
 @Tag("full")

@@ -33,7 +33,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;

@@ -29,7 +29,7 @@ import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.group.RequestText;

@@ -12,13 +12,13 @@ import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.session.ReadResults;
-import org.kingcobra.bft.internal.wire.Attestation;
+import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
-import org.kingcobra.bft.internal.wire.EnvelopeReply;
-import org.kingcobra.bft.internal.wire.Leaf;
-import org.kingcobra.bft.internal.wire.OperationResult;
+import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
+import org.kingcobra.bft.internal.util.wire.Leaf;
+import org.kingcobra.bft.internal.util.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 
 /** A faulty replica falsifies replies or clock readings. */

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.LeaderHint;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 
 /** A faulty replica abuses the trust of clients that send to the leader alone and hear f+1 replicas (rule 23). */
 final class RoutingFaults {

@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.transfer.Manifest;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;

@@ -7,7 +7,7 @@ import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** Decodes what an executor has written. It is always well formed, unlike a message from a node. */

@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 

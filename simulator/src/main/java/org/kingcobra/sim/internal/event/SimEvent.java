@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.fault.ClientFaultKind;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;

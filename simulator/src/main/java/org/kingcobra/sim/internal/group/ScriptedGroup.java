@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.internal.util.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.event.Model;

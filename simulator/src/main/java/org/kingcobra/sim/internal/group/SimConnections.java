@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.sim.internal.kernel.EventQueue;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.message.MessageCodec;
-import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** How the real transport would send a message: on which connection, and in how many bytes. */

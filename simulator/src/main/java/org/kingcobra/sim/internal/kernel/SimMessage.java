@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.transfer.TransferCodec;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.sim.random.RandomStream;
 
 /**

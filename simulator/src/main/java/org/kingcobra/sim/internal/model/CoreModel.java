@@ -28,15 +28,15 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Membership;
-import org.kingcobra.bft.internal.util.BoundedProtoParser;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.internal.wire.CoreCommandProto;
-import org.kingcobra.bft.internal.wire.RecallProto;
+import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
+import org.kingcobra.bft.internal.util.wire.RecallProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.sim.check.InvariantId;
 
 /**

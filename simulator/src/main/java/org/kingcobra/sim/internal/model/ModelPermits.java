@@ -32,7 +32,7 @@ import org.kingcobra.bft.admin.Permit.State;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.wire.AnnouncementProto;
-import org.kingcobra.bft.internal.wire.SettingChangeProto;
+import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
+import org.kingcobra.bft.internal.util.wire.SettingChangeProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 

@@ -3,7 +3,7 @@ package org.kingcobra.sim.internal.session;
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;

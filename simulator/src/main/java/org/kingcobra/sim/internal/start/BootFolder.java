@@ -2,7 +2,7 @@ package org.kingcobra.sim.internal.start;
 
 import java.util.Optional;
 import org.kingcobra.bft.internal.replica.BootRecords;
-import org.kingcobra.bft.internal.wire.BootRecord;
+import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.model.Digest;
 
 /**

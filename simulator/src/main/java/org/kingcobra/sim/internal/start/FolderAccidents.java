@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.replica.BootRecords;
 import org.kingcobra.bft.internal.replica.Startup;
-import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
+import org.kingcobra.bft.internal.util.wire.BootRecord.Verdict;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;

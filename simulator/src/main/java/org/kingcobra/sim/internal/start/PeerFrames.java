@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.replica.BootstrapProof;
-import org.kingcobra.bft.internal.wire.LinkHistory;
-import org.kingcobra.bft.internal.wire.LinkWitness;
+import org.kingcobra.bft.internal.util.wire.LinkHistory;
+import org.kingcobra.bft.internal.util.wire.LinkWitness;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 

@@ -5,9 +5,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
-import org.kingcobra.bft.internal.wire.FrameKind;
-import org.kingcobra.bft.internal.wire.LinkHistory;
-import org.kingcobra.bft.internal.wire.LinkWitness;
+import org.kingcobra.bft.internal.util.wire.FrameKind;
+import org.kingcobra.bft.internal.util.wire.LinkHistory;
+import org.kingcobra.bft.internal.util.wire.LinkWitness;
 
 /** A frame of a start, as it crosses a link. */
 record StartFrame(FrameKind kind, ByteString payload) {

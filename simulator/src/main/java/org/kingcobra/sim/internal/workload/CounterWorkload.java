@@ -9,7 +9,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.untyped.Service;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.untyped.Mounts;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.sim.internal.event.Model;

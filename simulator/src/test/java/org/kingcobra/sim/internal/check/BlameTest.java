@@ -12,7 +12,7 @@ import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.SignedReplies;
-import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;

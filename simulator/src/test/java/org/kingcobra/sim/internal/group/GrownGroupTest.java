@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.event.SimEvent.Started;

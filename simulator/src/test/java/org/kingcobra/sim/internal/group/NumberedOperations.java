@@ -13,7 +13,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.untyped.Mounts;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.random.RandomStream;

@@ -9,7 +9,7 @@ import org.kingcobra.bft.internal.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.untyped.RequestedOperation;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.court.Court;

@@ -23,7 +23,7 @@ import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.typed.StateEntry;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;

@@ -29,7 +29,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.model.MalformedStateException;

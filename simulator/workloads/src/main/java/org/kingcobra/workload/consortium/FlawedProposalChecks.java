@@ -14,7 +14,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;

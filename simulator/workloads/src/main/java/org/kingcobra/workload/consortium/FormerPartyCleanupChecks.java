@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 
 /** {@code govern free} removes all entries of a former party, and no others. It takes several steps, which a recovery may interrupt. */
 record FormerPartyCleanupChecks(PartyTraffic business, String party) {

@@ -12,7 +12,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.check.ExecutorOutput;

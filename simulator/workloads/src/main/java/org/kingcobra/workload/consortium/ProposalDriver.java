@@ -19,7 +19,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.untyped.RequestedOperation;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.untyped.UntypedClient;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;

@@ -26,7 +26,7 @@ import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.typed.ReadEvents;
-import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;

@@ -4,7 +4,7 @@ import java.util.List;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.workload.consortium.FactoringApi.InvoiceChanged;

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.internal.util.JdkProvider;
+import org.kingcobra.bft.internal.bytes.JdkProvider;
 import org.kingcobra.bft.model.GroupSize;
 
 /** The artifact's configuration, in memory. */
