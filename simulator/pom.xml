@@ -98,7 +98,7 @@
             <id>mutation</id>
             <properties>
                 <mutation.package>org.kingcobra.bft.internal.order</mutation.package>
-                <mutation.tests>org.kingcobra.bft.internal.order.*,org.kingcobra.bft.internal.transfer.*,org.kingcobra.bft.internal.replica.*,org.kingcobra.sim.scenario.*</mutation.tests>
+                <mutation.tests>org.kingcobra.bft.internal.order.*,org.kingcobra.bft.internal.storage.transfer.*,org.kingcobra.bft.internal.node.replica.*,org.kingcobra.sim.scenario.*</mutation.tests>
                 <mutation.threads>2</mutation.threads>
                 <test.tags.excluded>nightly,release</test.tags.excluded>
             </properties>

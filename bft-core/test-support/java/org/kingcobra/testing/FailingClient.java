@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.observe.ForwardingClient;
+import org.kingcobra.bft.internal.runtime.observe.ForwardingClient;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.untyped.UntypedClient;
+import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 

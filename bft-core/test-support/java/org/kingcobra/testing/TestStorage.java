@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.log.Storage;
-import org.kingcobra.bft.internal.log.VoteRing;
+import org.kingcobra.bft.internal.storage.log.Storage;
+import org.kingcobra.bft.internal.storage.log.VoteRing;
 
 /** A disk whose faults are chosen by hand. */
 public final class TestStorage implements Storage {

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /**
  * The registration of a service in a group: its factory, name, numeric tag and supported versions. Each replica uses

@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 
 /**
  * A group of replicas that runs inside this JVM, as returned by {@code Replicas.embedded}. Use it to create clients, to

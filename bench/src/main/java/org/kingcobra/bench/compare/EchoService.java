@@ -1,18 +1,18 @@
 package org.kingcobra.bench.compare;
 
-import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.internal.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.untyped.Service;
-import org.kingcobra.bft.internal.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 
 /** Returns each command unchanged, and has no state. */
 public final class EchoService implements Service {

@@ -1,6 +1,6 @@
 package org.kingcobra.bench.compare;
 
-import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
@@ -25,7 +25,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.status.ReplicaMetrics.Count;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.embedded.GroupLauncher;
+import org.kingcobra.bft.internal.runtime.embedded.GroupLauncher;
 import org.kingcobra.bft.model.Identity;
 
 /** A group of this or another build of the library, with the options that a user gets by default. */

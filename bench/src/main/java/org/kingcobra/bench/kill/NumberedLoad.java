@@ -1,6 +1,6 @@
 package org.kingcobra.bench.kill;
 
-import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
@@ -12,9 +12,9 @@ import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 
 /** Operations with distinct random numbers. The group sums them up, so one that is lost or done twice changes the sum. */
 public final class NumberedLoad implements Pipeline.Target {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
-import org.kingcobra.bft.internal.observe.InterceptingClient;
+import org.kingcobra.bft.internal.runtime.observe.InterceptingClient;
 import org.kingcobra.bft.metrics.ClientObservations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

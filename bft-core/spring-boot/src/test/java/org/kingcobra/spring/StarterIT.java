@@ -58,7 +58,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.internal.net.TlsCredential;
+import org.kingcobra.bft.internal.runtime.net.TlsCredential;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;

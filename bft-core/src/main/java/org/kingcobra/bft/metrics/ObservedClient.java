@@ -28,11 +28,11 @@ import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.status.RequestOutcome;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
-import org.kingcobra.bft.internal.observe.InterceptingClient;
-import org.kingcobra.bft.internal.observe.RequestLabels;
-import org.kingcobra.bft.internal.observe.RequestLabels.ClaimedName;
-import org.kingcobra.bft.internal.typed.Explain;
-import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.runtime.observe.InterceptingClient;
+import org.kingcobra.bft.internal.runtime.observe.RequestLabels;
+import org.kingcobra.bft.internal.runtime.observe.RequestLabels.ClaimedName;
+import org.kingcobra.bft.internal.execution.typed.Explain;
+import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** See {@link ClientObservations}. */

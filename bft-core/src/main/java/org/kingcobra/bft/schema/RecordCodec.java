@@ -30,7 +30,7 @@ import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 
 /**
  * Encodes the values of one Java type as a Protocol Buffers message. Each value has exactly one canonical encoding.

@@ -4,12 +4,12 @@ import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.internal.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /**
  * The times from which one service's delays count (docs/explanation/time.md).

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.schema.Since;
 
 /** The rules by which one typed service chooses the readers of its events. */

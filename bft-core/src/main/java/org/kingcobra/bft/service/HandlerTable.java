@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.internal.typed.Constraints;
+import org.kingcobra.bft.internal.execution.typed.Constraints;
 
 /** The handlers of one typed service by name. A name has one handler for each version that changes its rule. */
 final class HandlerTable {

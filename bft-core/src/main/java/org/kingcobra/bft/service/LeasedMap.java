@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.math.LongMath;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.internal.storage.store.SortKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Leases.Admission;
 

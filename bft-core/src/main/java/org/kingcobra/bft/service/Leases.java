@@ -15,13 +15,13 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.LeasedMap.Terms;
-import org.kingcobra.bft.state.Accounts;
+import org.kingcobra.bft.internal.storage.state.Accounts;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.bft.state.StorageBudget;
-import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.StorageBudget;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 
 /**
  * The owners and the times of use of the entries of a {@link LeasedMap}, which states the rules.

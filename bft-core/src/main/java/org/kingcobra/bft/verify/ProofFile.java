@@ -1,7 +1,7 @@
 package org.kingcobra.bft.verify;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
@@ -11,7 +11,7 @@ import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.receipt.Cbor;
+import org.kingcobra.bft.internal.execution.receipt.Cbor;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Decoded;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
-import org.kingcobra.bft.internal.embedded.Soak;
+import org.kingcobra.bft.internal.runtime.embedded.Soak;
 
 /**
  * All attacks of untrusted clients and links in turn, under load. The resources of the process must not grow from round

@@ -27,7 +27,7 @@ import javax.net.ssl.SSLSocket;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
-import org.kingcobra.bft.internal.net.TlsCredential;
+import org.kingcobra.bft.internal.runtime.net.TlsCredential;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkHello;

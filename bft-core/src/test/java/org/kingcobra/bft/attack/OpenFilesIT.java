@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
@@ -31,7 +31,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.contract.Chronicle;
-import org.kingcobra.bft.internal.log.FileStorage;
+import org.kingcobra.bft.internal.storage.log.FileStorage;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.model.Digest;

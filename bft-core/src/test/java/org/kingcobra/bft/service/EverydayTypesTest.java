@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.util.text.Currencies;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class EverydayTypesTest {

@@ -17,8 +17,8 @@ import org.kingcobra.bft.service.LeasedMap.Terms;
 import org.kingcobra.bft.service.Leases.Admission;
 import org.kingcobra.bft.service.Leases.Outcome;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 class LeasesTest {
     private static final ClientId ALICE = client(1);

@@ -21,12 +21,12 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.store.RunMap;
+import org.kingcobra.bft.internal.storage.store.RunMap;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.testing.ShareOfTries;
 

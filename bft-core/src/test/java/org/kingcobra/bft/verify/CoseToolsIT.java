@@ -3,7 +3,7 @@ package org.kingcobra.bft.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 import static org.kingcobra.bft.verify.SampleReceipts.QUORUM;
 
 import com.google.protobuf.ByteString;
@@ -24,7 +24,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.contract.Chronicle;
 
 /** Runs docs/examples/receipts/count-signers.mjs, which checks receipts with {@code @transmute/cose} and none of our code. */

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Digest;

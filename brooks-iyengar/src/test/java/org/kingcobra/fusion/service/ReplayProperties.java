@@ -20,7 +20,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;

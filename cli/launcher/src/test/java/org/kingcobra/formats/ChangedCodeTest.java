@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.determinism.DeterminismCheck;
-import org.kingcobra.bft.internal.determinism.ReleaseHistory;
+import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.ReleaseHistory;
 
 /** Which edits of an application count as changed service code. */
 @Tag("full")

@@ -25,7 +25,7 @@ import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.admin.ClientRequests.PermitPage;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.internal.backup.GroupRecord;
+import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Services;

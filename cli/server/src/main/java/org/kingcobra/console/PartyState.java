@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.internal.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.admin.GroupAuthority;

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.Standing;
-import org.kingcobra.bft.internal.typed.ListLateWork.LateWork;
+import org.kingcobra.bft.internal.execution.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ServiceWarning.Kind;
 import org.kingcobra.console.ServiceWarning.Owner;

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.backup.GroupRecord;
+import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 
 class StandardServicesTest {
     @Test

@@ -9,7 +9,7 @@ import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.shop.Inventory;

@@ -7,8 +7,8 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.internal.embedded.GroupLauncher;
-import org.kingcobra.bft.internal.embedded.LocalGroup;
+import org.kingcobra.bft.internal.runtime.embedded.GroupLauncher;
+import org.kingcobra.bft.internal.runtime.embedded.LocalGroup;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.Behavior;
 

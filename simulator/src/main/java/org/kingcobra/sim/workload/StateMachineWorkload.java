@@ -15,7 +15,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.check.InvariantId;

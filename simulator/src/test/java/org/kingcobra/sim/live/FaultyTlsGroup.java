@@ -17,7 +17,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.internal.remote.NetworkLauncher;
+import org.kingcobra.bft.internal.runtime.remote.NetworkLauncher;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration.Member;

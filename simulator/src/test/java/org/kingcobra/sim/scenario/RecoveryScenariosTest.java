@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.group.CrashTrigger;
 import org.kingcobra.sim.internal.group.TestCluster;

@@ -20,18 +20,18 @@ final class OperationBugs {
                         "voter-retires-before-its-successor-votes",
                         "a voter stops as soon as it has a successor, so a planned key rotation counts as a fault",
                         new Edit(
-                                INTERNAL + "replica.ReconfigurationHandler",
+                                INTERNAL + "node.replica.ReconfigurationHandler",
                                 ".filter(this::isOver)",
                                 ".filter(last -> isOver(last) || last.members().values().stream().anyMatch(member -> member.succeeds(config.replica().replicaId())))")),
                 bug(
                         "erasure-skips-the-maps",
                         "an erasure rewrites no pages, so removed entries stay in the old runs of a map",
-                        new Edit(INTERNAL + "governance.Erasure", "maps.forEach(RunMap::markStale);", "")),
+                        new Edit(INTERNAL + "execution.governance.Erasure", "maps.forEach(RunMap::markStale);", "")),
                 bug(
                                 "endorsement-not-verified",
                                 "any bytes from a voter pass for its signature of the next configuration",
                                 new Edit(
-                                        INTERNAL + "governance.Configurations",
+                                        INTERNAL + "execution.governance.Configurations",
                                         "signatures.verify(command.client(), statement, signature)",
                                         "!signature.isEmpty()"))
                         .inReconfiguration(),
@@ -55,14 +55,14 @@ final class OperationBugs {
                         "cut-one-sequence-too-far",
                         "a cut of the log also drops a segment that ends just after the checkpoint",
                         new Edit(
-                                INTERNAL + "log.SegmentWriter",
+                                INTERNAL + "storage.log.SegmentWriter",
                                 "if (segment.getValue() > sequence) {",
                                 "if (segment.getValue() > sequence + 1) {")),
                 bug(
                         "cut-drops-promises",
                         "a cut of the log drops the STOP and the regencies of the current membership",
                         new Edit(
-                                INTERNAL + "log.SegmentWriter",
+                                INTERNAL + "storage.log.SegmentWriter",
                                 "RecordTopic.firstOf(checkpoint.slot().membership())",
                                 "RecordTopic.firstOf(checkpoint.slot().membership() + 1)")));
     }
@@ -73,14 +73,14 @@ final class OperationBugs {
                         "cancelled-command-stays-queued",
                         "a client reports a cancelled command as not sent, but leaves it in its queue",
                         new Edit(
-                                INTERNAL + "client.OperationQueue",
+                                INTERNAL + "node.client.OperationQueue",
                                 "operations.remove();",
                                 "waitingBytes += bytes(operation);")),
                 bug(
                         "timeout-denies-a-sent-command",
                         "at its deadline, a command in flight is reported as not sent",
                         new Edit(
-                                INTERNAL + "client.ClientCore",
+                                INTERNAL + "node.client.ClientCore",
                                 "this::expireSent",
                                 "(caller, number) -> expireUnsent(caller)")));
     }
@@ -90,12 +90,12 @@ final class OperationBugs {
                 bug(
                         "read-waits-for-too-low-a-mark",
                         "a fast read waits for the (f+1)-th smallest mark, not for the Q-th",
-                        new Edit(INTERNAL + "client.FastRead", "marks[size.quorum() - 1]", "marks[size.f()]")),
+                        new Edit(INTERNAL + "node.client.FastRead", "marks[size.quorum() - 1]", "marks[size.f()]")),
                 bug(
                         "read-trusts-its-runners",
                         "a fast read ignores how far the replicas have voted that send a mark without a result",
                         new Edit(
-                                INTERNAL + "client.FastRead",
+                                INTERNAL + "node.client.FastRead",
                                 "report.firstAccepted = report.mark.accepted();",
                                 "report.firstAccepted = report.result == null ? 0 : report.mark.accepted();")),
                 bug(
@@ -108,7 +108,7 @@ final class OperationBugs {
                 bug( // jgroups-raft 1.1.4 does this: a leader that is cut off confirms a write that is then lost.
                         "read-commits-a-waiting-write",
                         "on a read, a leader takes its next undecided proposal for decided",
-                        new Edit(INTERNAL + "replica.ReplicaNode", "reads.add(request, atMicros);", """
+                        new Edit(INTERNAL + "node.replica.ReplicaNode", "reads.add(request, atMicros);", """
                                 if (!barrier.isStuck()) {
                                     performAll(barrier.offer(order.beforeRead()));
                                     run();
@@ -154,40 +154,40 @@ final class OperationBugs {
                 bug(
                         "first-boot-token-kept",
                         "the token of the first boot stays on the disk",
-                        new Edit(INTERNAL + "log.FirstBoot", "opened.log().deleteOnceSynced(TOKEN);", "")),
+                        new Edit(INTERNAL + "storage.log.FirstBoot", "opened.log().deleteOnceSynced(TOKEN);", "")),
                 bug(
                         "latest-token-witnessed",
                         "a witness stores the latest boot token of a peer, not the first",
                         new Edit(
-                                INTERNAL + "replica.FirstBootPoll",
+                                INTERNAL + "node.replica.FirstBootPoll",
                                 "return record.getWitnessed(replicaId).isEmpty()",
                                 "return !record.getWitnessed(replicaId).equals(token)")),
                 bug(
                         "bootstrap-proof-not-verified",
                         "a peer's proof of a bootstrap is decoded, but not verified",
                         new Edit(
-                                INTERNAL + "replica.Startup",
+                                INTERNAL + "node.replica.Startup",
                                 "isVerified(shown) || shown.isValid(self.genesis(), self.signatures())",
                                 "true")),
                 bug(
                         "one-announcer-makes-a-history",
                         "a replica joins a history that a single peer announces without a proof",
                         new Edit(
-                                INTERNAL + "replica.HistoryAnnouncements",
+                                INTERNAL + "node.replica.HistoryAnnouncements",
                                 "candidate.proof.isPresent() || hasCorrectAnnouncer(candidate, group)",
                                 "true")),
                 bug(
                         "first-proof-wins",
                         "a replica joins the first proven history, before its other peers have answered",
                         new Edit(
-                                INTERNAL + "replica.Startup",
+                                INTERNAL + "node.replica.Startup",
                                 "hasWaited || announcements.hasCorrectAnnouncer(candidate, group)",
                                 "true")),
                 bug(
                         "non-founder-votes-at-once",
                         "a replica whose token is not in a bootstrap votes there as its first incarnation",
                         new Edit(
-                                INTERNAL + "replica.FirstBootPoll",
+                                INTERNAL + "node.replica.FirstBootPoll",
                                 "if (confirming > voters.f()) {",
                                 "if (confirming >= 0) {")));
     }
@@ -205,14 +205,14 @@ final class OperationBugs {
                         "withheld-clock-reported",
                         "a replica notices that its clock has jumped, but still reports the reading",
                         new Edit(
-                                INTERNAL + "replica.ClockVerdict",
+                                INTERNAL + "node.replica.ClockVerdict",
                                 "Standing.WITHHELD, knownMicros",
                                 "Standing.WITHHELD, readingMicros")),
                 bug(
                         "budget-refilled-twice",
                         "a peer's budget is refilled again for time that was already counted",
                         new Edit(
-                                INTERNAL + "replica.SenderBudgets",
+                                INTERNAL + "node.replica.SenderBudgets",
                                 "bucket.filledMicros = Math.max(nowMicros, bucket.filledMicros);",
                                 "")));
     }

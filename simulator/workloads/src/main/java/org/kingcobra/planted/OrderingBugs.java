@@ -184,7 +184,7 @@ final class OrderingBugs {
                 bug(
                         "read-without-marks",
                         "a fast read takes f+1 equal answers however old they are",
-                        new Edit("org.kingcobra.bft.internal.client.FastRead", "marks[size.quorum() - 1]", "0")),
+                        new Edit("org.kingcobra.bft.internal.node.client.FastRead", "marks[size.quorum() - 1]", "0")),
                 bug(
                         "read-mark-without-accepts",
                         "a replica reports to a reader its last executed sequence, and not its last vote",

@@ -7,7 +7,7 @@ import java.util.List;
 /** Bugs in a replica's durable state, and in its catching up. */
 final class RecoveryBugs {
     private static final String ORDER = "org.kingcobra.bft.internal.order.";
-    private static final String TRANSFER = "org.kingcobra.bft.internal.transfer.";
+    private static final String TRANSFER = "org.kingcobra.bft.internal.storage.transfer.";
 
     private RecoveryBugs() {}
 
@@ -49,21 +49,21 @@ final class RecoveryBugs {
                         "what-a-kill-has-left-passes-for-synced",
                         "a replica whose process was killed repeats votes that are not on its disk yet",
                         new Edit(
-                                "org.kingcobra.bft.internal.log.WriteBarrier",
+                                "org.kingcobra.bft.internal.storage.log.WriteBarrier",
                                 "return ready.isPresent() && log.synced() >= Math.max(ready.getAsLong(), effect.needs());",
                                 "return log.synced() >= effect.needs();")),
                 bug(
                         "torn-tail-passes-for-damage",
                         "half a record at the end of its log makes a replica forget all its votes",
                         new Edit(
-                                "org.kingcobra.bft.internal.log.Recovery",
+                                "org.kingcobra.bft.internal.storage.log.Recovery",
                                 "if (chain.position() < marked) {",
                                 "if (chain.position() < marked || isTorn) {")),
                 bug(
                         "log-never-deleted",
                         "files of the log that are not needed any more stay on the disk",
                         new Edit(
-                                "org.kingcobra.bft.internal.log.ReplicaLog",
+                                "org.kingcobra.bft.internal.storage.log.ReplicaLog",
                                 "deletions.add(new Deletion(writes, removal));",
                                 "")));
     }
@@ -86,7 +86,7 @@ final class RecoveryBugs {
                         "state-without-room-forgotten",
                         "a replica continues from a transferred state that does not fit on its disk",
                         new Edit(
-                                "org.kingcobra.bft.internal.log.WriteBarrier",
+                                "org.kingcobra.bft.internal.storage.log.WriteBarrier",
                                 "unwritten.add(() -> write(state));",
                                 "unwritten.add(() -> write(state) || true);")),
                 snapshotAtEachLeaderChange(),
@@ -122,14 +122,14 @@ final class RecoveryBugs {
                         "membership-begins-at-once",
                         "a membership decides from the next sequence on, for which others may have voted already",
                         new Edit(
-                                "org.kingcobra.bft.internal.governance.Memberships",
+                                "org.kingcobra.bft.internal.execution.governance.Memberships",
                                 "Math.addExact(sequence, rules.window())",
                                 "Math.addExact(sequence, 1)")),
                 bug(
                         "membership-begins-one-early",
                         "a membership decides one sequence before all replicas can know of it",
                         new Edit(
-                                "org.kingcobra.bft.internal.governance.Memberships",
+                                "org.kingcobra.bft.internal.execution.governance.Memberships",
                                 "Math.addExact(sequence, rules.window())",
                                 "Math.addExact(sequence, Math.max(1, rules.window() - 1))")));
     }
@@ -140,14 +140,14 @@ final class RecoveryBugs {
                         "transfer-keeps-removed-entries",
                         "a transferred state is merged into the replica's own, so removed entries stay",
                         new Edit(
-                                "org.kingcobra.bft.internal.replica.CheckpointStates",
+                                "org.kingcobra.bft.internal.node.replica.CheckpointStates",
                                 "fresh.restore(state.state());",
                                 "fresh.restore(before.snapshot()); fresh.restore(state.state());"),
                         new Edit(
-                                "org.kingcobra.bft.state.ReplicatedMap",
+                                "org.kingcobra.bft.internal.storage.state.ReplicatedMap",
                                 "entries.clear(); List<Map.Entry<K, V>> decoded",
                                 "List<Map.Entry<K, V>> decoded"),
-                        new Edit("org.kingcobra.bft.state.ReplicatedMap", "pages.restore(decoded);", """
+                        new Edit("org.kingcobra.bft.internal.storage.state.ReplicatedMap", "pages.restore(decoded);", """
                                 decoded.forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
                                 decoded.clear();
                                 entries.forEach((key, value) -> decoded.add(Map.entry(key, value)));

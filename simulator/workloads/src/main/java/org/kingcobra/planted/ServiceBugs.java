@@ -25,7 +25,7 @@ final class ServiceBugs {
                         "false-answers-forgiven",
                         "a client does not check for answers that contradict the accepted one",
                         new Edit(
-                                "org.kingcobra.bft.internal.client.ReplyCollector",
+                                "org.kingcobra.bft.internal.node.client.ReplyCollector",
                                 "return accepted().map(contradictions::find).orElse(List.of());",
                                 "return List.of();")),
                 bug(
@@ -40,9 +40,9 @@ final class ServiceBugs {
                         "order-of-arrival-in-state",
                         "a state's digest follows the order in which entries came",
                         new Edit(
-                                "org.kingcobra.bft.state.EntryPages", "items.addAll(old.subList(next, position));", ""),
+                                "org.kingcobra.bft.internal.storage.state.EntryPages", "items.addAll(old.subList(next, position));", ""),
                         new Edit(
-                                "org.kingcobra.bft.state.EntryPages",
+                                "org.kingcobra.bft.internal.storage.state.EntryPages",
                                 "items.addAll(old.subList(next, old.size()));",
                                 "items.addAll(0, old.stream().filter(kept -> changes.stream().noneMatch(each -> each.key().equals(kept.key()))).toList());")),
                 bug(

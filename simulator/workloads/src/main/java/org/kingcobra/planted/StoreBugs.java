@@ -14,50 +14,50 @@ final class StoreBugs {
                         "tombstone-dropped-early",
                         "a merge of the newest runs drops tombstones, so a removed key comes back",
                         new Edit(
-                                "org.kingcobra.bft.internal.store.Compaction",
+                                "org.kingcobra.bft.internal.storage.store.Compaction",
                                 "out.add(at.block, at.entry); } writtenBytes",
                                 "if (!at.block.isTombstone(at.entry) || out.bytes() == 0) { out.add(at.block, at.entry); } } writtenBytes")),
                 bug(
                         "undo-keeps-the-counts",
                         "an undo restores the buffer of a range, but not its count and its ends",
                         new Edit(
-                                "org.kingcobra.bft.internal.store.RunMap",
+                                "org.kingcobra.bft.internal.storage.store.RunMap",
                                 "before.entry, before.live);",
                                 "before.entry, before.range.live());")),
                 bug(
                         "restored-buffer-hides-nothing",
                         "a restored buffer forgets which of its keys the runs have",
-                        new Edit("org.kingcobra.bft.internal.store.KeyRange", "hides.get(entry)", "false")),
+                        new Edit("org.kingcobra.bft.internal.storage.store.KeyRange", "hides.get(entry)", "false")),
                 bug(
                         "block-not-checked",
                         "a block is used although its checksum is wrong",
                         new Edit(
-                                "org.kingcobra.bft.internal.store.RunPage",
+                                "org.kingcobra.bft.internal.storage.store.RunPage",
                                 "index().isIntact(number, bytes)",
                                 "bytes.length == size")),
                 bug(
                         "index-not-checked",
                         "a page's stored index is used although its checksum is wrong",
                         new Edit(
-                                "org.kingcobra.bft.internal.log.PageFiles",
+                                "org.kingcobra.bft.internal.storage.log.PageFiles",
                                 "&& checked.endsWith(checksum(index))",
                                 "")),
                 bug(
                         "damage-forgotten-at-start",
                         "the start that follows a damaged page verifies no page, and so meets that page again",
-                        new Edit("org.kingcobra.bft.internal.log.PageFiles", "marker.delete();", "")),
+                        new Edit("org.kingcobra.bft.internal.storage.log.PageFiles", "marker.delete();", "")),
                 bug(
                         "live-pages-deleted",
                         "page files are deleted although the newest state reads them",
                         new Edit(
-                                "org.kingcobra.bft.internal.replica.ReplicaNode",
+                                "org.kingcobra.bft.internal.node.replica.ReplicaNode",
                                 "executor.forEachStoredPage(action);",
                                 "")),
                 bug(
                         "lost-page-not-fetched",
                         "a replica that starts without a page waits for it, and asks no peer",
                         new Edit(
-                                "org.kingcobra.bft.internal.transfer.StateTransfer",
+                                "org.kingcobra.bft.internal.storage.transfer.StateTransfer",
                                 "return need(own.checkpoint(), atMicros);",
                                 "return tick(atMicros);")));
     }

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;

@@ -6,7 +6,7 @@ import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import org.kingcobra.bft.internal.observe.RequestLabels;
+import org.kingcobra.bft.internal.runtime.observe.RequestLabels;
 
 /** The observation of one HTTP request, from its headers until its response or the start of its stream. No label comes from the caller. */
 final class HttpObservation {

@@ -17,7 +17,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.internal.net.TlsCredential;
+import org.kingcobra.bft.internal.runtime.net.TlsCredential;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;

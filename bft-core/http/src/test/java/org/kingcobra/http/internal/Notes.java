@@ -2,9 +2,9 @@ package org.kingcobra.http.internal;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.internal.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;

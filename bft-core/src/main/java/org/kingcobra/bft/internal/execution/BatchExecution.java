@@ -18,17 +18,17 @@ import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.untyped.Service;
-import org.kingcobra.bft.internal.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
-import org.kingcobra.bft.internal.governance.PartyKeys;
+import org.kingcobra.bft.internal.execution.governance.PartyKeys;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
-import org.kingcobra.bft.internal.receipt.MerkleTree;
-import org.kingcobra.bft.internal.session.ClientSession;
-import org.kingcobra.bft.internal.session.ClientTable;
-import org.kingcobra.bft.internal.session.EnvelopeExecution;
-import org.kingcobra.bft.internal.session.SessionCodec;
+import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
+import org.kingcobra.bft.internal.execution.session.ClientSession;
+import org.kingcobra.bft.internal.execution.session.ClientTable;
+import org.kingcobra.bft.internal.execution.session.EnvelopeExecution;
+import org.kingcobra.bft.internal.execution.session.SessionCodec;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.PublishedEvent;
 import org.kingcobra.bft.internal.util.wire.RecallProto;
@@ -36,7 +36,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 
 /** The execution of one batch. It collects the answers, and hashes the executed envelopes. */
 final class BatchExecution {
@@ -448,7 +448,7 @@ final class BatchExecution {
     }
 
     /**
-     * The work budget of each account in one batch, in steps of {@link org.kingcobra.bft.state.WorkMeter}. A command
+     * The work budget of each account in one batch, in steps of {@link org.kingcobra.bft.internal.storage.state.WorkMeter}. A command
      * that exceeds the remaining budget is not executed in this batch: it is AHEAD, and its envelope stays pending.
      */
     static final class WorkShares {

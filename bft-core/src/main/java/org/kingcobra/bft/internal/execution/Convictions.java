@@ -14,7 +14,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.status.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.SignatureCheck;
-import org.kingcobra.bft.internal.governance.Configurations;
+import org.kingcobra.bft.internal.execution.governance.Configurations;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.text.CoreReason;
@@ -29,9 +29,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
-import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 
 /** Judges accusations against replicas, and keeps the convictions as replicated state (rule 20). */
 final class Convictions {

@@ -7,32 +7,32 @@ import java.util.List;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.status.PartyUsage;
-import org.kingcobra.bft.internal.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.governance.Approvals;
-import org.kingcobra.bft.internal.governance.Configurations;
-import org.kingcobra.bft.internal.governance.Erasure;
-import org.kingcobra.bft.internal.governance.JavaRelease;
-import org.kingcobra.bft.internal.governance.Memberships;
-import org.kingcobra.bft.internal.governance.PartyKeys;
-import org.kingcobra.bft.internal.governance.PermitTable;
-import org.kingcobra.bft.internal.governance.PermittedClients;
-import org.kingcobra.bft.internal.governance.ReplicaAvailability;
-import org.kingcobra.bft.internal.governance.ReplicaStarts;
-import org.kingcobra.bft.internal.governance.Sanctions;
-import org.kingcobra.bft.internal.governance.ServiceVersions;
-import org.kingcobra.bft.internal.governance.SettingVotes;
-import org.kingcobra.bft.internal.governance.StorageLimit;
-import org.kingcobra.bft.internal.session.ClientTable;
-import org.kingcobra.bft.internal.store.RunMap;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.governance.Approvals;
+import org.kingcobra.bft.internal.execution.governance.Configurations;
+import org.kingcobra.bft.internal.execution.governance.Erasure;
+import org.kingcobra.bft.internal.execution.governance.JavaRelease;
+import org.kingcobra.bft.internal.execution.governance.Memberships;
+import org.kingcobra.bft.internal.execution.governance.PartyKeys;
+import org.kingcobra.bft.internal.execution.governance.PermitTable;
+import org.kingcobra.bft.internal.execution.governance.PermittedClients;
+import org.kingcobra.bft.internal.execution.governance.ReplicaAvailability;
+import org.kingcobra.bft.internal.execution.governance.ReplicaStarts;
+import org.kingcobra.bft.internal.execution.governance.Sanctions;
+import org.kingcobra.bft.internal.execution.governance.ServiceVersions;
+import org.kingcobra.bft.internal.execution.governance.SettingVotes;
+import org.kingcobra.bft.internal.execution.governance.StorageLimit;
+import org.kingcobra.bft.internal.execution.session.ClientTable;
+import org.kingcobra.bft.internal.storage.store.RunMap;
 import org.kingcobra.bft.internal.util.wire.AgreedTimeState;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /**
  * The executor's own replicated state, such as agreed time, the memberships and the client
@@ -47,7 +47,7 @@ final class CoreState {
 
     final StateSpace space;
     final ReplicatedCell<AgreedTime> time;
-    /** See {@link org.kingcobra.bft.internal.untyped.Context#idFloor}. */
+    /** See {@link org.kingcobra.bft.internal.execution.untyped.Context#idFloor}. */
     final ReplicatedCell<Long> idFloor;
 
     final ReplicatedCell<Memberships> memberships;

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.CatchUpProgress.Stage;
-import org.kingcobra.bft.internal.transfer.DownloadProgress;
+import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
 import org.slf4j.Logger;
 
 /**

@@ -17,7 +17,7 @@ import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
-import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.util.CallFuture;
 

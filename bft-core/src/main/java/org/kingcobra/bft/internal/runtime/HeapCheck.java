@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.runtime;
 import com.google.common.math.LongMath;
 import java.math.RoundingMode;
 import java.util.Optional;
-import org.kingcobra.bft.internal.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 
 /**
  * Compares a replica's heap with the one for which the group's rules were made, or its storage limit was raised. With that heap, the rules refuse a command before

@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.internal.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.model.Limits;
 
 /**

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.runtime;
 import com.google.protobuf.ByteString;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import org.kingcobra.bft.internal.client.ReplicaNotice;
+import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -17,7 +17,7 @@ public interface Links {
     enum Topic {
         /** An encoded {@link org.kingcobra.bft.internal.message.Message}. */
         ORDER,
-        /** An encoded {@link org.kingcobra.bft.internal.transfer.TransferMessage}. */
+        /** An encoded {@link org.kingcobra.bft.internal.storage.transfer.TransferMessage}. */
         STATE
     }
 

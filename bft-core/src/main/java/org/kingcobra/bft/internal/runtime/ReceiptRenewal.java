@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.internal.history.OldReceipt;
+import org.kingcobra.bft.internal.archive.history.OldReceipt;
 
 /** Asks all voters to sign a receipt's batch again. A replica that is busy answers as one that lacks the batch, so each is asked a few times. */
 final class ReceiptRenewal {

@@ -38,14 +38,14 @@ import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.OrderingReplica;
-import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
-import org.kingcobra.bft.internal.replica.ReplicaNode;
-import org.kingcobra.bft.internal.transfer.DownloadProgress;
+import org.kingcobra.bft.internal.node.replica.ClockSchedule.StateTime;
+import org.kingcobra.bft.internal.node.replica.ReplicaNode;
+import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Usage;
-import org.kingcobra.bft.state.StorageBudget;
+import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -14,7 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
-import org.kingcobra.bft.internal.net.NetworkDriver;
+import org.kingcobra.bft.internal.runtime.net.NetworkDriver;
 
 /**
  * Runs one replica's services on a stack with {@value #STACK_BYTES_PER_BYTE} bytes for each byte of the largest

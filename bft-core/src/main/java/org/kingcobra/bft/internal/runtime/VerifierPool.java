@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.bft.internal.envelope.CheckedEnvelopes;
+import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.governance.Approvals;
+import org.kingcobra.bft.internal.execution.governance.Approvals;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.authority.AuthorityCommands.Command;

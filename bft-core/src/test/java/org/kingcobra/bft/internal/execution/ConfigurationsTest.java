@@ -23,7 +23,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.SignatureCheck;
-import org.kingcobra.bft.internal.client.ReplyCollector;
+import org.kingcobra.bft.internal.node.client.ReplyCollector;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;

@@ -21,7 +21,7 @@ import org.kingcobra.bft.status.FaultRecord.Availability;
 import org.kingcobra.bft.status.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.governance.Sanctions;
+import org.kingcobra.bft.internal.execution.governance.Sanctions;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;

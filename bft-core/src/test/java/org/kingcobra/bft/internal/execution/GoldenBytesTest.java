@@ -14,10 +14,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Signed, hashed and sent bytes must not change by accident, because old evidence must always verify. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.governance.Sanctions;
+import org.kingcobra.bft.internal.execution.governance.Sanctions;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Authority;

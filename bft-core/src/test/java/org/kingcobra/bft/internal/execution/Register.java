@@ -1,16 +1,16 @@
 package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.internal.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.untyped.Service;
-import org.kingcobra.bft.internal.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.state.ReplicatedCell;
-import org.kingcobra.bft.state.ReplicatedMap;
-import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /** Keeps the last text of every client: a service with every kind of state and every kind of ending. */
 final class Register implements Service {

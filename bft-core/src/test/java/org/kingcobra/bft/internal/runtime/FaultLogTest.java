@@ -10,7 +10,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.status.ReplicaFault.Kind;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;

@@ -14,7 +14,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.status.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.client.Replies;
+import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.model.Identity;

@@ -13,7 +13,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.contract.Chronicle;
-import org.kingcobra.bft.internal.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.testing.FreeAddresses;
 
 class HeapCheckTest {

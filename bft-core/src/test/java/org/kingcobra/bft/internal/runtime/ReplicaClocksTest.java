@@ -14,7 +14,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.contract.Counter;
-import org.kingcobra.bft.internal.net.NetworkDriver;
+import org.kingcobra.bft.internal.runtime.net.NetworkDriver;
 
 class ReplicaClocksTest {
     private static final List<Mount> MOUNTS = List.of(Mount.of(Counter::new));

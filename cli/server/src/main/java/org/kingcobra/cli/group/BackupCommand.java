@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.internal.remote.LostGroup;
+import org.kingcobra.bft.internal.runtime.remote.LostGroup;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;

@@ -28,7 +28,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.status.Split;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.message.Batch;
-import org.kingcobra.bft.internal.remote.DecidedBatches;
+import org.kingcobra.bft.internal.runtime.remote.DecidedBatches;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;

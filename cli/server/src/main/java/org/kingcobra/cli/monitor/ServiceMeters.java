@@ -25,7 +25,7 @@ import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.typed.ListLateWork.LateWork;
+import org.kingcobra.bft.internal.execution.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.QuerySource;

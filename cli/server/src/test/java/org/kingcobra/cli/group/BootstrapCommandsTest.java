@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.common.collect.Maps;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.admin.PartyCard;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.Replicas;

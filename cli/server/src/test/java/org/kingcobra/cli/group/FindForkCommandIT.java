@@ -2,7 +2,7 @@ package org.kingcobra.cli.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 import static org.kingcobra.testing.FileTrees.contents;
 
 import com.google.protobuf.ByteString;
@@ -24,8 +24,8 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.backup.GroupRecord;
-import org.kingcobra.bft.internal.untyped.Mounts;
+import org.kingcobra.bft.internal.archive.backup.GroupRecord;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;

@@ -27,7 +27,7 @@ import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.internal.backup.StoredGroup;
+import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.CommandRun;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadResponse;
-import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.internal.byzantine.ExecutionFaults.EvasiveReplies;

@@ -5,7 +5,7 @@ import java.util.List;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
-import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 
 /** Sends one peer large frames that it has not asked for, worth more than twice its budget. */
 public final class PeerFlood implements Misbehavior {

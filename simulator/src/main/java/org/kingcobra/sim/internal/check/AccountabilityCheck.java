@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.internal.client.ReceivedAnswers;
+import org.kingcobra.bft.internal.node.client.ReceivedAnswers;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.SignedReply;

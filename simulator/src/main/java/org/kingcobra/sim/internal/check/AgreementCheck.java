@@ -16,7 +16,7 @@ import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.OperationResult;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.internal.event.SimEvent;

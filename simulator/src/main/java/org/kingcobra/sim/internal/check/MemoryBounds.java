@@ -3,7 +3,7 @@ package org.kingcobra.sim.internal.check;
 import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.node.replica.ResourceUsage;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;

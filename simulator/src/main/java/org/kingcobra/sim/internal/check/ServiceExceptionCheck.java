@@ -26,8 +26,8 @@ public final class ServiceExceptionCheck implements Check {
     /** The packages of the code that calls services and tests. Their frames end a stack. */
     private static final List<String> CALLERS = List.of(
             "org.kingcobra.bft.internal.execution.",
-            "org.kingcobra.bft.internal.governance.",
-            "org.kingcobra.bft.internal.session.",
+            "org.kingcobra.bft.internal.execution.governance.",
+            "org.kingcobra.bft.internal.execution.session.",
             "org.kingcobra.sim.service.");
 
     private final Predicate<Throwable> isExpected;

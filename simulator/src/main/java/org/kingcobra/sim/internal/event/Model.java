@@ -8,7 +8,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.model.Invariants;

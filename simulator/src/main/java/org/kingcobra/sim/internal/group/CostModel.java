@@ -10,10 +10,10 @@ import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
-import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.WorkMeter;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.sim.internal.kernel.DelegatingIdentity;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 

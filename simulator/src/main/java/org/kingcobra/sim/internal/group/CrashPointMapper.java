@@ -2,7 +2,7 @@ package org.kingcobra.sim.internal.group;
 
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 

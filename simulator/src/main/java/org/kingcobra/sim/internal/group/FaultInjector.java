@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
-import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.sim.internal.event.SimEvent.CrashInjected;
 import org.kingcobra.sim.internal.event.SimEvent.Healed;
 import org.kingcobra.sim.fault.Behavior;

@@ -2,7 +2,7 @@ package org.kingcobra.sim.internal.group;
 
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.order.OrderingReplica;
-import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.node.replica.ReplicaNode;
 import org.kingcobra.sim.internal.event.SimEvent.LinkClosed;
 import org.kingcobra.sim.random.RandomStream;
 

@@ -1,7 +1,7 @@
 package org.kingcobra.sim.internal.start;
 
 import java.util.Optional;
-import org.kingcobra.bft.internal.replica.BootRecords;
+import org.kingcobra.bft.internal.node.replica.BootRecords;
 import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.model.Digest;
 

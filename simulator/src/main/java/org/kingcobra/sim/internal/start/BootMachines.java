@@ -2,7 +2,7 @@ package org.kingcobra.sim.internal.start;
 
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.Certificate;
-import org.kingcobra.bft.internal.replica.Startup;
+import org.kingcobra.bft.internal.node.replica.Startup;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.sim.report.Mark;
 

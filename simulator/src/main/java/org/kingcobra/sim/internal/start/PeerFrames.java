@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.replica.BootstrapProof;
+import org.kingcobra.bft.internal.node.replica.BootstrapProof;
 import org.kingcobra.bft.internal.util.wire.LinkHistory;
 import org.kingcobra.bft.internal.util.wire.LinkWitness;
 import org.kingcobra.bft.model.Digest;

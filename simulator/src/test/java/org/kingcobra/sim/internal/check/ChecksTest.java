@@ -36,7 +36,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.node.replica.ResourceUsage;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;

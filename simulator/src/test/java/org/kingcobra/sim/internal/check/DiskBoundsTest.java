@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Roster;
-import org.kingcobra.bft.internal.replica.ResourceUsage;
+import org.kingcobra.bft.internal.node.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
 import org.kingcobra.sim.internal.event.SimEvent.Crashed;

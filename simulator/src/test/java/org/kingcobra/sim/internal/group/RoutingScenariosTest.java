@@ -19,7 +19,7 @@ import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.internal.node.replica.ReplicaNode;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;

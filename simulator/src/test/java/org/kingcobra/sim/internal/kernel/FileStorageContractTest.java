@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.internal.log.FileStorage;
-import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.storage.log.FileStorage;
+import org.kingcobra.bft.internal.storage.log.Storage;
 
 class FileStorageContractTest extends StorageContract {
     @TempDir

@@ -1,6 +1,6 @@
 package org.kingcobra.sim.internal.kernel;
 
-import org.kingcobra.bft.internal.log.Storage;
+import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.sim.random.RandomStream;
 
 class SimDiskContractTest extends StorageContract {

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 import org.kingcobra.sim.random.RandomStream;
 
 class SimDiskTest {

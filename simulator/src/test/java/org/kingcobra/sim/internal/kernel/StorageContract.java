@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.log.Storage;
-import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.internal.storage.log.Storage;
+import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 
 /** The guarantees that a replica needs from simulated and from real files alike. */
 abstract class StorageContract {

@@ -5,7 +5,7 @@ import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 import com.google.common.collect.Iterables;
 import java.util.List;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.store.RunMap.RangeUsage;
+import org.kingcobra.bft.internal.storage.store.RunMap.RangeUsage;
 
 /**
  * Checks {@code bounded-resources} for stored maps. A map that never flushes or merges still answers correctly, and

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.internal.typed.KeyCodec;
+import org.kingcobra.bft.internal.execution.typed.KeyCodec;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 

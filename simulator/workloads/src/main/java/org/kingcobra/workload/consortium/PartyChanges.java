@@ -19,7 +19,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.admin.PartyCard;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;

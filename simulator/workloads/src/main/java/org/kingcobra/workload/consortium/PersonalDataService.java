@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.internal.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.model.ClientId;

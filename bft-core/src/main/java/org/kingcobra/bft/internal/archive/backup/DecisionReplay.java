@@ -1,0 +1,153 @@
+package org.kingcobra.bft.internal.archive.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Range;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.kingcobra.bft.status.Split;
+import org.kingcobra.bft.internal.archive.backup.StoredGroup.Replayed;
+import org.kingcobra.bft.internal.archive.backup.StoredGroup.Restored;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.util.wire.HeadProto;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.internal.storage.state.LostPageException;
+import org.kingcobra.bft.model.MalformedStateException;
+
+/**
+ * Continues a state with every certified decision in any source. With at most f faulty replicas, a batch has only one, so its
+ * source does not matter. Two that differ prove a fork.
+ */
+final class DecisionReplay {
+    /** One pass over the sources looks this many batches ahead, which bounds its memory. The first also looks as far back. */
+    private static final long WINDOW_BATCHES = 1 << 16;
+
+    /** A certified decision. Its batch stays in its file. */
+    private record Decision(Path source, long membership, Digest digest, Supplier<Message.Decided> read) {}
+
+    /** The chain head after a batch, and the sum of the checksums of all writes since the checkpoint. */
+    private record Result(Digest chainHead, long writes) {}
+
+    private final Restored start;
+    private final BatchExecutor executor;
+    private final List<StoredHistory> sources;
+    private final List<Replayed> done = new ArrayList<>();
+    private final NavigableMap<Long, Result> results = new TreeMap<>();
+    private Path lastSource;
+
+    DecisionReplay(Restored start, List<StoredHistory> sources) {
+        this.start = start;
+        this.executor = start.executor();
+        this.sources = sources;
+        lastSource = start.source();
+        results.put(executor.sequence(), new Result(executor.chainHead(), 0));
+    }
+
+    /** Makes one pass, and returns whether it has executed a batch. The next pass may know the keys of a newer configuration. */
+    boolean advance() throws MalformedStateException {
+        int before = done.size();
+        try {
+            for (Decision next : certified().tailMap(executor.sequence(), false).values()) {
+                Message.Decided decided = next.read().get();
+                if (decided.certificate().sequence() != executor.sequence() + 1
+                        || next.membership() != executor.membership().id()) {
+                    break;
+                }
+                execute(next, decided.batch());
+            }
+        } catch (IncompatibleServicesException | LostPageException | UncheckedIOException e) {
+            throw new MalformedStateException("the given services cannot replay the sources: " + e.getMessage(), e);
+        }
+        return done.size() > before;
+    }
+
+    /** The certified decisions in the window. Those of retired configurations do not count, because their keys may have leaked. */
+    private NavigableMap<Long, Decision> certified() throws MalformedStateException {
+        Range<Long> window = Range.openClosed(
+                executor.sequence() - (done.isEmpty() ? WINDOW_BATCHES : 0), executor.sequence() + WINDOW_BATCHES);
+        long configuration = Membership.configurationOf(executor.membership().id());
+        NavigableMap<Long, Decision> found = new TreeMap<>();
+        for (StoredHistory source : sources) {
+            for (StoredHistory.Decision each : source.decisions()) {
+                Certificate signed = each.certificate();
+                long membership = signed.slot().membership();
+                Decision known = found.get(signed.sequence());
+                boolean differs = known != null && !known.digest().equals(each.batch());
+                if (window.contains(signed.sequence())
+                        && Membership.configurationOf(membership) >= configuration
+                        && (known == null || differs || membership > known.membership())
+                        && signed.digest().equals(each.batch())
+                        && source.isCertified(signed, SignedKind.ACCEPT, executor.configurations())) {
+                    if (known != null && differs) {
+                        throw StoredGroup.fork(known.source(), source.source(), signed.sequence());
+                    }
+                    found.put(signed.sequence(), new Decision(source.source(), membership, each.batch(), each.read()));
+                }
+            }
+        }
+        return found;
+    }
+
+    private void execute(Decision next, Batch batch) {
+        Digest before = executor.chainHead();
+        BatchOutcome result =
+                executor.apply(new DecidedBatch(executor.sequence() + 1, batch.envelopes(), batch.digests()));
+        done.add(new Replayed(
+                next.read(), before, result.tree().root(), result.tree().leafCount()));
+        long written = LogRecord.Executed.sumOf(result.checksums().values());
+        long writes = results.lastEntry().getValue().writes() + written;
+        results.put(result.sequence(), new Result(result.chainHead(), writes));
+        lastSource = next.source();
+    }
+
+    /** The state so far. It has a warning for each source whose notes on a replayed batch all differ from its results. */
+    Restored state() {
+        for (StoredHistory source : sources) {
+            ListMultimap<Long, HeadProto> notes = Multimaps.index(source.heads(), HeadProto::getSequence);
+            results.tailMap(results.firstKey(), false).keySet().stream()
+                    .filter(batch -> notes.containsKey(batch)
+                            && notes.get(batch).stream().noneMatch(this::agrees))
+                    .findFirst()
+                    .ifPresent(batch -> start.warnings()
+                            .add("By batch " + batch
+                                    + " the given services have answered differently than the unsigned notes in "
+                                    + source.source() + " say, or have stored other values. After a split, that is"
+                                    + " expected: see " + Split.PAGE + ". Otherwise, if you trust that source, this"
+                                    + " release is the wrong one or the history has forked: do not use the result."));
+        }
+        List<HeadProto> heads = sources.stream()
+                .filter(source -> source.source().equals(lastSource))
+                .flatMap(source -> source.heads().stream())
+                .toList();
+        var contents = new BackupFile.Contents(
+                start.contents().snapshot(),
+                Lists.transform(done, each -> each.decided().get()),
+                heads);
+        return new Restored(executor, lastSource, start.group(), start.historyId(), contents, done, start.warnings());
+    }
+
+    /** A history records no writes, and those that began before the checkpoint cannot be compared. */
+    private boolean agrees(HeadProto note) {
+        Result before = results.get(note.getWritesAfter());
+        Result after = requireNonNull(results.get(note.getSequence()));
+        return note.getChainHead().equals(after.chainHead().bytes())
+                && (before == null || note.getWrites() == 0 || after.writes() - before.writes() == note.getWrites());
+    }
+}

@@ -1,0 +1,100 @@
+package org.kingcobra.bft.internal.archive.backup;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.SortedMap;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.storage.log.ReplicaLog;
+import org.kingcobra.bft.internal.storage.log.Storage;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.internal.storage.state.StateImage;
+
+/**
+ * A new group that continues an old one's state. Its first checkpoint holds the old services' state, and the new
+ * replicas' keys sign it. So each new replica starts as any replica restarts, and nothing that was signed for the old
+ * group counts.
+ */
+public final class Successor {
+    private final GroupRecord group;
+    private final StateImage state;
+    private final Digest digest;
+    private final Membership signers;
+    private final Slot slot;
+
+    /** Equal arguments give equal states, so each party can compute and sign the first checkpoint alone. */
+    public Successor(BatchExecutor old, GroupRecord group, long clockMicros) {
+        this.group = group;
+        long sequence = firstSequence(old.sequence(), group.rules());
+        state = old.handOver(group.genesis(), GroupRecord.executionLimits(group.rules()), sequence, clockMicros);
+        digest = StoredGroup.digestOf(state.summary(), state.pages());
+        signers = Membership.first(group.chain(), Ed25519.fastest());
+        slot = signers.slot(0, sequence);
+    }
+
+    /**
+     * The sequence of a successor's first state. Sequences continue, because services have stored them. The gap keeps new operation
+     * numbers above the old ones.
+     */
+    public static long firstSequence(long recovered, GroupConfig.Rules rules) {
+        long interval = rules.checkpointInterval();
+        return (recovered + Limits.LAG_BATCHES + interval) / interval * interval;
+    }
+
+    /** The state of the first checkpoint. */
+    public StateImage state() {
+        return state;
+    }
+
+    /** The digest by which a succession names the old state. The chain head covers only commands and answers. */
+    public static Digest stateOf(BatchExecutor old) {
+        Digest.Hasher hasher = Digest.hasher();
+        old.stateRoots()
+                .forEach((name, root) ->
+                        hasher.addSized(ByteString.copyFromUtf8(name)).add(root));
+        return hasher.digest();
+    }
+
+    /** A new replica's signature of the first checkpoint. */
+    public ByteString vote(int replica, Identity key) {
+        return signers.sign(replica, key, SignedKind.CHECKPOINT, slot, digest).signature();
+    }
+
+    public boolean isVote(int replica, ByteString signature) {
+        return signers.verifies(new Vote(SignedKind.CHECKPOINT, slot, digest, replica, signature));
+    }
+
+    /**
+     * Writes a replica's files into an empty storage, which the caller must sync afterwards.
+     *
+     * @throws IOException if the storage has no space
+     */
+    public void seed(int replica, SortedMap<Integer, ByteString> votes, Storage storage) throws IOException {
+        Digest id = group.genesis().groupId();
+        require(ReplicaLog.seed(
+                storage,
+                new ReplicaLog.LogSettings(
+                        new LogOwner(id, replica, id).encode(),
+                        new SecureRandom().nextLong(),
+                        ReplicaLog.LogSettings.SEGMENT_BYTES),
+                new RecoveryResult.Snapshot(new Certificate(SignedKind.CHECKPOINT, slot, digest, votes), state)));
+        require(storage.append(GroupRecord.FILE, group.toFile()));
+    }
+
+    private static void require(Storage.Outcome outcome) throws IOException {
+        if (outcome != Storage.Outcome.WRITTEN) {
+            throw new IOException(
+                    "the disk is full or has failed: the new folder needs space for one copy of the state for each replica");
+        }
+    }
+}

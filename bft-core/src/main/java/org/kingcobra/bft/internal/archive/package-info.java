@@ -1,0 +1,5 @@
+/** The fourth layer: backups, recovery, and the history of all batches. */
+@NullMarked
+package org.kingcobra.bft.internal.archive;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,14 @@
+/**
+ * A static bytecode analysis that finds nondeterministic code in a service before it can make replicas diverge.
+ *
+ * <p>Start reading at {@link DeterminismCheck}. {@link ReachedCode} computes which methods the service can reach.
+ * {@link Hazard} lists unsafe library calls, such as reading the clock, and {@link HashOrderAnalysis} finds code that
+ * depends on a hash table's iteration order.
+ *
+ * <p>The analysis runs when replicas start, and {@code docs/reference/determinism.md} describes its limits. This
+ * package is internal and may change in any release.
+ */
+@NullMarked
+package org.kingcobra.bft.internal.execution.determinism;
+
+import org.jspecify.annotations.NullMarked;

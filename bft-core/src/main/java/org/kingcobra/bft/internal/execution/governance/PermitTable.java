@@ -1,0 +1,225 @@
+package org.kingcobra.bft.internal.execution.governance;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.admin.ClientRequests.PermitPage;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.admin.Permit;
+import org.kingcobra.bft.internal.storage.store.KeyBounds;
+import org.kingcobra.bft.internal.storage.store.RunMap;
+import org.kingcobra.bft.internal.storage.store.SortKey;
+import org.kingcobra.bft.internal.storage.store.StorageUsage;
+import org.kingcobra.bft.internal.execution.typed.StorageQuota;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.LostPageException;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
+
+/**
+ * The record of each client, on disk and under the storage quota of its party.
+ *
+ * <p>Nothing is ever removed, because a revoked or replaced key must stay powerless, and its signatures attributable.
+ *
+ * <p>Every command looks up its client several times, so recent records are cached. Replicas differ in what they have cached.
+ * Reads therefore count a fixed amount of work, or none.
+ */
+public final class PermitTable {
+
+    /** The charge for a client, and for each further key of it. */
+    private static final int PERMIT_BYTES = 256;
+
+    private static final int KEY_BYTES = 96;
+
+    private static final int LISTED_MAX = 128;
+    private static final int SCANNED_MAX = 4_096;
+    private static final int SCAN_STEPS = 32;
+    private static final int CACHE_SLOTS = 1 << 10;
+    private static final RecordCodec<Permit> CODEC = RecordCodec.of(Permit.class);
+
+    /**
+     * How much of a party's quota a change must leave free. No flood of sign-ups or rotations keeps a registrar from replacing
+     * lost keys, and no thief of a registrar's key keeps the party from it.
+     */
+    public enum Reserve {
+        ORDINARY(2),
+        RECOVERY_BY_REGISTRAR(1),
+        RECOVERY_BY_PARTY(0);
+
+        private final int sixteenths;
+
+        Reserve(int sixteenths) {
+            this.sixteenths = sixteenths;
+        }
+    }
+
+    private record Cached(ClientId key, Optional<Permit> permit, long generation) {}
+
+    private final Journal journal;
+    private final RunMap permitsByClient;
+
+    /** The client of each key but its first. */
+    private final RunMap clientsByKey;
+
+    private final ReplicatedMap<String, Long> countsByParty;
+    private final StorageQuota quota;
+    private final @Nullable Cached[] cache = new @Nullable Cached[CACHE_SLOTS];
+    private long generation;
+    private BooleanSupplier isUnderRepair = () -> false;
+
+    public PermitTable(StateSpace space) {
+        journal = space.journal();
+        permitsByClient = RunMap.in(space, "permits");
+        clientsByKey = RunMap.in(space, "successor-keys");
+        countsByParty = space.map("permits-by-party", Codec.STRING, Codec.LONG);
+        quota = new StorageQuota(space);
+    }
+
+    /** Takes over the clients of a recovered group. */
+    public void inherit(PermitTable old) {
+        permitsByClient.takeOver(old.permitsByClient);
+        clientsByKey.takeOver(old.clientsByKey);
+        old.countsByParty.view().forEach(countsByParty::put);
+        quota.takeOver(old.quota);
+        clearCache();
+    }
+
+    /** While the condition holds, a key on a lost page has no record. A batch or a query that reads such a page still fails. */
+    public void tolerateLostPagesWhile(BooleanSupplier condition) {
+        isUnderRepair = condition;
+    }
+
+    /** Must follow each change of the maps, including an undo and a restore. */
+    public void clearCache() {
+        generation++;
+    }
+
+    /** The record of the client whose current or former key this is. */
+    public Optional<Permit> find(ClientId key) {
+        try {
+            return permitsByClient.size() == 0 ? Optional.empty() : cached(key);
+        } catch (LostPageException e) {
+            if (isUnderRepair.getAsBoolean()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private Optional<Permit> cached(ClientId key) {
+        int slot = Math.floorMod(key.hashCode(), CACHE_SLOTS);
+        Cached cached = cache[slot];
+        if (cached == null || cached.generation != generation || !cached.key.equals(key)) {
+            // A slice would keep its envelope in memory.
+            cached = new Cached(
+                    new ClientId(SortKey.of(key.key()).toByteString()), uncounted(() -> read(key)), generation);
+            cache[slot] = cached;
+        }
+        return cached.permit;
+    }
+
+    boolean hasSuccessorKeys() {
+        return clientsByKey.size() > 0;
+    }
+
+    private Optional<Permit> read(ClientId key) {
+        ByteString client = clientsByKey.get(SortKey.of(key.key()));
+        return Optional.ofNullable(permitsByClient.get(SortKey.of(client == null ? key.key() : client)))
+                .map(PermitTable::decode);
+    }
+
+    private static Permit decode(ByteString stored) {
+        return CODEC.tryDecode(stored).orElseThrow();
+    }
+
+    private <T> T uncounted(Supplier<T> read) {
+        long stepsBefore = journal.work().stepsLeft();
+        T result = read.get();
+        journal.work().count(journal.work().stepsLeft() - stepsBefore);
+        return result;
+    }
+
+    /** The matching records among a bounded number of clients after an id. */
+    public PermitPage scan(Optional<ClientId> after, Predicate<Permit> filter) {
+        journal.work().spend(SCAN_STEPS * Math.min(SCANNED_MAX, permitsByClient.size()));
+        KeyBounds bounds =
+                after.map(id -> KeyBounds.from(SortKey.of(id.key()).next())).orElse(KeyBounds.ALL);
+        return uncounted(() -> {
+            List<Permit> found = new ArrayList<>();
+            Optional<ClientId> last = after;
+            Iterator<Map.Entry<SortKey, ByteString>> rest = permitsByClient.entries(bounds, /* isReversed= */ false);
+            for (int i = 0; i < SCANNED_MAX && found.size() < LISTED_MAX && rest.hasNext(); i++) {
+                Permit next = decode(rest.next().getValue());
+                last = Optional.of(next.client());
+                Optional.of(next).filter(filter).ifPresent(found::add);
+            }
+            return new PermitPage(found, rest.hasNext() ? last : Optional.empty());
+        });
+    }
+
+    /** The clients of a party, including revoked ones. */
+    long count(String party) {
+        return countsByParty.getOrDefault(party, 0L);
+    }
+
+    /** Stores a record, and refuses the command if that exceeds the quota of the client's party. */
+    public void put(Permit next) {
+        put(next, Reserve.ORDINARY);
+    }
+
+    public void put(Permit next, Reserve kept) {
+        Optional<Permit> old = find(next.client());
+        long growth = bytesOf(next) - old.map(PermitTable::bytesOf).orElse(0L);
+        boolean keepsAccount = old.map(PermitTable::accountOf).equals(Optional.of(accountOf(next)));
+        // A full store must not stop a handover of the group, which has no payer.
+        if ((growth > 0 || !keepsAccount) && journal.work().payer().isPresent()) {
+            accountOf(next).ifPresent(account -> {
+                long reserve = quota.heldBy(account) * kept.sixteenths / 16;
+                quota.require(account, reserve + (keepsAccount ? growth : bytesOf(next)), growth, Mount.FIRST_VERSION);
+            });
+        }
+        old.ifPresent(before -> book(before, -1));
+        book(next, 1);
+        journal.prepare();
+        journal.record((key, value) -> clearCache(), null, null);
+        clearCache();
+        if (!next.key().equals(old.map(Permit::key).orElse(next.client()))) {
+            clientsByKey.write(
+                    SortKey.of(next.key().key()),
+                    null,
+                    ByteString.copyFrom(next.client().key().asReadOnlyByteBuffer()));
+        }
+        permitsByClient.write(
+                SortKey.of(next.client().key()), old.map(CODEC::encode).orElse(null), CODEC.encode(next));
+    }
+
+    private void book(Permit permit, int sign) {
+        quota.book(accountOf(permit).map(StorageUsage::of).orElse(StorageQuota.GROUP), sign * bytesOf(permit));
+        if (permit.state() != Permit.State.DROPPED) {
+            countsByParty.put(permit.party(), count(permit.party()) + sign);
+        }
+    }
+
+    private static long bytesOf(Permit permit) {
+        return PERMIT_BYTES + KEY_BYTES * permit.replacements();
+    }
+
+    /** Keys cost nothing, so all unlisted clients share one account. A party cannot have its name. */
+    private static Optional<ClientId> accountOf(Permit permit) {
+        return switch (permit.state()) {
+            case DROPPED, BANNED -> Optional.empty();
+            case UNLISTED -> Optional.of(PartyKeys.deriveAccount("(none)"));
+            default -> Optional.of(PartyKeys.deriveAccount(permit.party()));
+        };
+    }
+}

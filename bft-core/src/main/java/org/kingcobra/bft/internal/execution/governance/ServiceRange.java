@@ -1,0 +1,121 @@
+package org.kingcobra.bft.internal.execution.governance;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
+import java.util.Comparator;
+import java.util.List;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
+import org.kingcobra.bft.internal.util.wire.ServiceProto;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * A service and a range of its versions: those that a replica's code can run, or the single one that is active.
+ *
+ * @param configuration the digest of the mount's configuration
+ * @param collections the names that its factory declares
+ */
+public record ServiceRange(
+        int tag,
+        String name,
+        Digest configuration,
+        int oldest,
+        int newest,
+        ImmutableSortedSet<String> collections,
+        ServiceSchema schema) {
+    public ServiceRange {
+        checkArgument(
+                tag >= Mount.FIRST_TAG && oldest >= Mount.FIRST_VERSION && newest >= oldest,
+                "expected a tag and ascending versions from 1");
+    }
+
+    public static ServiceRange of(Mount mount, List<String> collections, ServiceSchema schema) {
+        return new ServiceRange(
+                mount.tag(),
+                mount.name(),
+                Digest.of(mount.configuration()),
+                mount.oldestVersion(),
+                mount.newestVersion(),
+                ImmutableSortedSet.copyOf(collections),
+                schema);
+    }
+
+    public boolean isSameService(ServiceRange other) {
+        return tag == other.tag && name.equals(other.name) && configuration.equals(other.configuration);
+    }
+
+    /** Whether code with this range can run all that the other one names. */
+    public boolean covers(ServiceRange other) {
+        return isSameService(other)
+                && oldest <= other.oldest
+                && newest >= other.newest
+                && collections.containsAll(other.collections)
+                && schema.matches(other.schema, other.newest);
+    }
+
+    /** One version of the same service, with these collections. */
+    public ServiceRange at(int version, ImmutableSortedSet<String> required) {
+        return new ServiceRange(tag, name, configuration, version, version, required, schema.at(version));
+    }
+
+    /** The same service with the schema that another announcement has. */
+    ServiceRange withSchemaOf(ServiceRange other) {
+        return new ServiceRange(tag, name, configuration, oldest, newest, collections, other.schema);
+    }
+
+    /** The same range, with the collections that both have. */
+    ServiceRange sharedWith(ServiceRange other) {
+        return new ServiceRange(
+                tag,
+                name,
+                configuration,
+                oldest,
+                newest,
+                ImmutableSortedSet.copyOf(Sets.intersection(collections, other.collections)),
+                schema);
+    }
+
+    public ServiceProto encode() {
+        return ServiceProto.newBuilder()
+                .setTag(tag)
+                .setName(name)
+                .setConfiguration(configuration.bytes())
+                .setOldestVersion(oldest)
+                .setNewestVersion(newest)
+                .addAllCollections(collections)
+                .addAllSchema(schema.encode())
+                .build();
+    }
+
+    /** Throws {@link IllegalArgumentException} for a message that is no range. */
+    static ServiceRange decode(ServiceProto service) {
+        return new ServiceRange(
+                service.getTag(),
+                service.getName(),
+                new Digest(service.getConfiguration()),
+                service.getOldestVersion(),
+                service.getNewestVersion(),
+                ImmutableSortedSet.copyOf(service.getCollectionsList()),
+                ServiceSchema.decode(service.getSchemaList()));
+    }
+
+    public static AnnouncementProto encodeAll(List<ServiceRange> services) {
+        return AnnouncementProto.newBuilder()
+                .addAllServices(services.stream().map(ServiceRange::encode).toList())
+                .build();
+    }
+
+    /** Throws {@link IllegalArgumentException} unless the message holds ranges by ascending tag. */
+    static List<ServiceRange> decodeAll(AnnouncementProto announcement) {
+        List<ServiceRange> services = announcement.getServicesList().stream()
+                .map(ServiceRange::decode)
+                .toList();
+        checkArgument(
+                Comparators.isInStrictOrder(services, Comparator.comparingInt(ServiceRange::tag)),
+                "expected ascending tags");
+        return services;
+    }
+}

@@ -1,0 +1,291 @@
+package org.kingcobra.bft.internal.execution.typed;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.internal.storage.store.KeyBounds;
+import org.kingcobra.bft.internal.storage.store.SortKey;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
+import org.kingcobra.bft.schema.Shape.Case;
+import org.kingcobra.bft.schema.Shape.Converted;
+import org.kingcobra.bft.schema.Shape.Enumeration;
+import org.kingcobra.bft.schema.Shape.Field;
+import org.kingcobra.bft.schema.Shape.ListOf;
+import org.kingcobra.bft.schema.Shape.OptionalOf;
+import org.kingcobra.bft.schema.Shape.Scalar;
+import org.kingcobra.bft.schema.Shape.Struct;
+import org.kingcobra.bft.schema.Shape.Union;
+
+/**
+ * Converts the keys of one type to {@link SortKey}s and back. Their bytes are stored, so a release that adds a field must not
+ * change them. A later field is therefore left out while it is zero, and otherwise follows a marker that keeps the order.
+ * A widened field keeps the form of its first type, which has room for larger numbers.
+ */
+public final class KeyCodec<K> {
+    static final int ESCAPE = 0xFF;
+
+    /** Ends a record. A later field at the index n has the marker n if it is below zero, and 255 - n if it is above. */
+    static final int END = 0x80;
+
+    static final int MARKER_MAX = 0xFF;
+
+    private final RecordCodec<K> codec;
+
+    /**
+     * Checks that the type has an order.
+     *
+     * @throws IllegalArgumentException if it holds a {@code BigDecimal} or a {@code BigInteger}
+     */
+    public KeyCodec(RecordCodec<K> codec) {
+        this.codec = codec;
+        for (Shape part : codec.parts()) {
+            checkArgument(
+                    !(part instanceof Converted converted
+                            && (converted.type() == BigDecimal.class || converted.type() == BigInteger.class)),
+                    "the key %s holds a BigDecimal or a BigInteger, which has no order here: use a long",
+                    codec.name());
+            checkArgument(
+                    !(part instanceof Struct struct) || struct.fields().size() < END,
+                    "the key %s holds a record with too many fields: use fewer than %s",
+                    codec.name(),
+                    END);
+        }
+    }
+
+    /** The key as a version has it. */
+    public SortKey of(K key, int version) {
+        checkArgument(key != null, "expected a %s, got null", codec.name());
+        // A scalar has neither versions nor a constructor that could change it.
+        boolean isScalar = codec.shape() instanceof Struct struct
+                && struct.isBox()
+                && struct.fields().get(0).shape() instanceof Scalar;
+        K kept = isScalar ? key : codec.copy(key, version);
+        Output output = new Output();
+        output.value(codec.shape(), kept);
+        return new SortKey(output.toArray());
+    }
+
+    /**
+     * The bounds of the records whose first fields have these values.
+     *
+     * @throws IllegalArgumentException if the key is no record with such fields
+     */
+    public KeyBounds prefix(List<?> values) {
+        List<Field> fields = codec.shape() instanceof Struct struct && !struct.isBox() ? struct.fields() : List.of();
+        checkArgument(
+                values.size() <= fields.size(),
+                "expected at most %s fields of the key %s, got %s",
+                fields.size(),
+                codec.name(),
+                values);
+        Output output = new Output();
+        boolean isLeftOut = false;
+        for (int i = 0; i < values.size(); i++) {
+            try {
+                isLeftOut = !output.field(fields.get(i), values.get(i));
+            } catch (ClassCastException e) {
+                throw new IllegalArgumentException(
+                        "expected a value of the field " + codec.name() + "."
+                                + fields.get(i).name() + ", got a "
+                                + values.get(i).getClass().getSimpleName(),
+                        e);
+            }
+        }
+        SortKey written = new SortKey(output.toArray());
+        return isLeftOut
+                ? new KeyBounds(output.with(values.size()), output.with(MARKER_MAX - values.size() + 1))
+                : new KeyBounds(written, written.afterPrefix());
+    }
+
+    /** Whether each field of the key has a value or is an empty {@code Optional}. Fields after {@code since} do not count. */
+    public List<Boolean> presence(K key, int version, int since) {
+        return presence(codec.shape(), codec.copy(key, version), since).toList();
+    }
+
+    private static Stream<Boolean> presence(Shape shape, Object value, int version) {
+        return shape instanceof Struct struct
+                ? struct.fields().stream()
+                        .filter(field -> field.since() <= version)
+                        .flatMap(field ->
+                                presence(field.shape(), field.accessor().apply(value), version))
+                : Stream.of(!(value instanceof Optional<?> optional) || optional.isPresent());
+    }
+
+    /** The key with which these bytes begin. */
+    @SuppressWarnings("unchecked") // The shape is that of K.
+    public K decode(SortKey key) {
+        return (K) new KeyReader(key).value(codec.shape());
+    }
+
+    /** The second key of a {@link SortKey#followedBy pair} whose first key has this type. */
+    public SortKey second(SortKey pair) {
+        KeyReader reader = new KeyReader(pair);
+        reader.value(codec.shape());
+        return pair.second(reader.position());
+    }
+
+    static boolean isLimit(int number) {
+        return number == Integer.MIN_VALUE || number == Integer.MAX_VALUE;
+    }
+
+    static boolean isLater(Field field) {
+        return field.since() > 1;
+    }
+
+    static boolean canGrow(Struct struct) {
+        return !struct.isBox() && struct.type().isRecord();
+    }
+
+    /** No value's bytes begin with those of another value of its type, so fields can simply follow each other. */
+    private static final class Output {
+        private static final int INITIAL_BYTES = 48;
+
+        private byte[] bytes = new byte[INITIAL_BYTES];
+        private int size;
+
+        byte[] toArray() {
+            return Arrays.copyOf(bytes, size);
+        }
+
+        SortKey with(int marker) {
+            byte[] longer = Arrays.copyOf(bytes, size + 1);
+            longer[size] = (byte) marker;
+            return new SortKey(longer);
+        }
+
+        /** Returns whether the field has any bytes. */
+        boolean field(Field declared, Object value) {
+            Field field = declared.at(1);
+            if (!isLater(field)) {
+                value(field.shape(), value);
+                return true;
+            }
+            Output zero = new Output();
+            zero.value(field.shape(), requireNonNull(Shape.zeroOf(field.shape())));
+            int marker = size;
+            add(0);
+            value(field.shape(), value);
+            int order = Arrays.compareUnsigned(bytes, marker + 1, size, zero.bytes, 0, zero.size);
+            bytes[marker] = (byte) (order < 0 ? field.number() - 1 : MARKER_MAX - (field.number() - 1));
+            size = order == 0 ? marker : size;
+            return order != 0;
+        }
+
+        @SuppressWarnings("EnumOrdinal") // Constants sort as they are declared.
+        void value(Shape shape, Object value) {
+            if (shape instanceof Scalar scalar) {
+                scalar(scalar, value);
+            } else if (shape instanceof Struct struct) {
+                Object typed = struct.type().cast(value);
+                for (Field field : struct.fields()) {
+                    field(field, field.accessor().apply(typed));
+                }
+                if (canGrow(struct)) {
+                    add(END);
+                }
+            } else if (shape instanceof Converted converted) {
+                if (TimeKeys.covers(converted.type())) {
+                    TimeKeys.numbersOf(converted.type().cast(value)).forEach(number -> scalar(Scalar.INT64, number));
+                } else if (converted.scalar() == Scalar.INT32 && value instanceof Number number) {
+                    integer(number.longValue());
+                } else {
+                    scalar(converted.scalar(), converted.toScalar().apply(value));
+                }
+            } else if (shape instanceof Enumeration enumeration) {
+                fixed(((Enum<?>) enumeration.type().cast(value)).ordinal(), Short.BYTES);
+            } else if (shape instanceof OptionalOf optional) {
+                elements(optional.element(), ((Optional<?>) value).stream().toList());
+            } else if (shape instanceof ListOf list) {
+                elements(list.element(), list.elementsOf(value));
+            } else if (shape instanceof Union union) {
+                Case chosen = union.caseOf(value);
+                scalar(Scalar.STRING, chosen.name());
+                value(chosen.shape(), value);
+            } else {
+                scalar(Scalar.BYTES, ((Message) value).toByteString());
+            }
+        }
+
+        private void elements(Shape element, List<?> values) {
+            for (Object each : values) {
+                add(1);
+                value(element, each);
+            }
+            add(0);
+        }
+
+        private void scalar(Scalar scalar, Object value) {
+            switch (scalar) {
+                case BOOL -> add((Boolean) value ? 1 : 0);
+                case INT32 -> integer((Integer) value);
+                case INT64 ->
+                    fixed(
+                            (value instanceof Integer small ? small.longValue() : (Long) value) ^ Long.MIN_VALUE,
+                            Long.BYTES);
+                case FLOAT -> real((Float) value);
+                case DOUBLE -> real((Double) value);
+                case STRING -> {
+                    String text = (String) value;
+                    for (int i = 0; i < text.length(); i++) {
+                        symbol(text.charAt(i));
+                    }
+                    add(0);
+                }
+                case BYTES -> {
+                    for (byte each : ((ByteString) value).toByteArray()) {
+                        symbol(Byte.toUnsignedInt(each));
+                    }
+                    add(0);
+                }
+            }
+        }
+
+        /** A number at or beyond the limits of an {@code int} has that limit first, and then all its 64 bits. */
+        private void integer(long value) {
+            int clamped = Ints.saturatedCast(value);
+            fixed(clamped ^ Integer.MIN_VALUE, Integer.BYTES);
+            if (isLimit(clamped)) {
+                scalar(Scalar.INT64, value);
+            }
+        }
+
+        /** Sorts as {@link Double#compare} does. */
+        private void real(double value) {
+            long bits = Double.doubleToLongBits(value);
+            fixed(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE, Long.BYTES);
+        }
+
+        /** A symbol never begins with 0, which ends a text. */
+        private void symbol(int symbol) {
+            if (symbol < ESCAPE - 1) {
+                add(symbol + 1);
+            } else {
+                add(ESCAPE);
+                fixed(symbol, Character.BYTES);
+            }
+        }
+
+        private void fixed(long bits, int count) {
+            for (int i = count - 1; i >= 0; i--) {
+                add((int) (bits >>> (Byte.SIZE * i)));
+            }
+        }
+
+        private void add(int lowByte) {
+            if (size == bytes.length) {
+                bytes = Arrays.copyOf(bytes, 2 * size);
+            }
+            bytes[size++] = (byte) lowByte;
+        }
+    }
+}

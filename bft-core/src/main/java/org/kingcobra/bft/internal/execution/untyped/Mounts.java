@@ -1,0 +1,40 @@
+package org.kingcobra.bft.internal.execution.untyped;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
+
+/** Converts between a {@link Mount}, whose factory is opaque to applications, and the {@link Service} that it stands for. */
+public final class Mounts {
+    /** The factory of every mount that does not come from {@link Mount#of}. */
+    @FunctionalInterface
+    public interface ServiceFactory extends Mount.Factory {
+        /** Creates the service, with its collections in the given state space. */
+        Service create(StateSpace space);
+    }
+
+    private Mounts() {}
+
+    /**
+     * Creates a mount for version 1 of a service that has no configuration.
+     *
+     * @throws IllegalArgumentException if the tag is reserved or the name is invalid
+     */
+    public static Mount of(int tag, String name, ServiceFactory factory) {
+        return new Mount(tag, name, factory, ByteString.EMPTY, Mount.FIRST_VERSION, Mount.FIRST_VERSION, List.of());
+    }
+
+    /** Creates an instance of a mount's service, with its collections in the given state space. */
+    public static Service instantiate(Mount mount, StateSpace space) {
+        return mount.factory() instanceof Mount.StateMachineFactory factory
+                ? new StateMachineService(factory.machines().get(), space)
+                : ((ServiceFactory) mount.factory()).create(space);
+    }
+
+    /** Creates an instance on an empty state that belongs to no group, to inspect its declarations or its code. */
+    public static Service instantiate(Mount mount) {
+        return instantiate(mount, new StateSpace(mount.name(), new Journal()));
+    }
+}

@@ -1,0 +1,61 @@
+package org.kingcobra.bft.internal.node.replica;
+
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.model.ClientId;
+
+/**
+ * Selects the subscribers that receive a hint at a batch's events, and limits the cost of sending the hints.
+ *
+ * <p>A command is charged once for an event, but one party (organization) could open thousands of subscriptions to it.
+ * The first hint for each party is therefore exempt, and all further ones share about an eighth of the replica
+ * thread's time. Hints beyond that rate are dropped, so their subscribers read later. This class is not thread-safe.
+ *
+ * @param <S> a subscriber
+ */
+public final class EventFanOut<S> {
+    /** A hint takes about 10 microseconds. */
+    private static final int HINTS_PER_SECOND = 11_700;
+
+    private final Function<S, ClientId> keyOf;
+    private final Multiset<ClientId> sent = TreeMultiset.create();
+    private long sinceMicros;
+
+    public EventFanOut(Function<S, ClientId> keyOf) {
+        this.keyOf = keyOf;
+    }
+
+    /** Those subscribers of a topic that get a hint, in the state after the batch. */
+    public List<S> receivers(String topic, Collection<S> subscribers, BatchExecutor state, long nowMicros) {
+        if (nowMicros - sinceMicros >= TimeUnit.SECONDS.toMicros(1)) {
+            sinceMicros = nowMicros;
+            sent.clear();
+        }
+        List<S> chosen = new ArrayList<>();
+        Map<ClientId, Boolean> mayRead = new TreeMap<>(); // A key may have many instances.
+        Multimaps.asMap(Multimaps.index(
+                        subscribers, each -> state.storage().accounts().of(keyOf.apply(each))))
+                .forEach((account, own) -> {
+                    for (int i = 0; i < own.size() && (i == 0 || charge(account)); i++) {
+                        if (mayRead.computeIfAbsent(keyOf.apply(own.get(i)), key -> state.mayRead(key, topic))) {
+                            chosen.add(own.get(i));
+                        }
+                    }
+                });
+        return chosen;
+    }
+
+    /** Returns whether a further hint is allowed. A key without a party could make more keys, so it has no limit. */
+    private boolean charge(ClientId account) {
+        return !account.isKeyless() || sent.add(account, 1) < HINTS_PER_SECOND;
+    }
+}

@@ -1,0 +1,113 @@
+package org.kingcobra.bft.internal.node.replica;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
+import org.kingcobra.bft.internal.storage.transfer.Snapshot;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
+import org.kingcobra.bft.membership.Configuration.Member;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * The interface through which a {@link ReplicaNode} acts on the outside world, for example to send a message. The
+ * production runtime and the simulator each implement it. Only {@link #execute} returns a result.
+ */
+public interface ReplicaIo {
+    /** Sends a message to one other replica. It may get lost. */
+    void send(int to, Message message);
+
+    /** Sends a message to one other replica. It may get lost. */
+    void send(int to, TransferMessage message);
+
+    /**
+     * Starts a sync of the log. The shell calls {@link ReplicaNode#synced} once the log is on disk up to the position.
+     */
+    void sync(long position);
+
+    /** Executes a batch on a stack that is deep enough for its services. */
+    default BatchOutcome execute(DecidedBatch batch, Supplier<BatchOutcome> execution) {
+        return execution.get();
+    }
+
+    /** Comes before {@link #executed}, for a shell that keeps the whole history. */
+    default void chained(Message.Decided decided, Digest previousHead, BatchOutcome execution) {}
+
+    /** A quorum has signed this replica's own state. Once {@link #writeHistory} succeeds, the log may lose the batches up to it. */
+    default void certified(Snapshot snapshot) {}
+
+    /** Writes what {@link #chained} and {@link #certified} have passed. If it returns false, the replica pauses, and retries. */
+    default boolean writeHistory() {
+        return true;
+    }
+
+    /** How long a sync of the history folder takes now; 0 without a history. */
+    default long historySyncMicros() {
+        return 0;
+    }
+
+    /** A batch was executed, so the shell answers its clients. */
+    void executed(DecidedBatch batch, BatchOutcome execution);
+
+    /** This replica has reached a checkpoint with a state of this digest. */
+    default void reached(long sequence, Digest state) {}
+
+    /** A quorum has signed the checkpoint. */
+    default void stable(long sequence) {}
+
+    /** A download is complete. The replica now installs the snapshot, which can take minutes. */
+    default void installing(DownloadProgress download) {}
+
+    /** The peers no longer supply this batch, which the replica needs next. So a state transfer begins. */
+    default void lacksBatch(long sequence) {}
+
+    /** A state transfer has replaced the state. */
+    void restored(BatchExecutor state);
+
+    /** Proof that a replica is Byzantine. */
+    void report(Evidence evidence);
+
+    /** Another replica appears to be faulty, but this replica has no proof. */
+    void suspect(int replica, String reason);
+
+    /** A warning for the operator's log. The text is a predicate that follows the replica's name. */
+    default void warn(String text) {}
+
+    /** A damaged file was found, and is being replaced. The text is a predicate that follows the replica's name. */
+    default void damaged(String text) {}
+
+    /**
+     * This is called at the start, and when either argument changes. Links of a key that has left the table must be
+     * closed.
+     *
+     * @param chain the configurations, for clients and other outsiders
+     * @param peers the other voters and learners, and a removed replica for as long as it serves
+     */
+    default void configured(ConfigurationChain chain, SortedMap<Integer, Member> peers) {}
+
+    /** Tests the addresses of peers. It is empty if the replicas share a process, and so have no addresses. */
+    default Optional<AddressCheck.Dialer> dialer() {
+        return Optional.empty();
+    }
+
+    /** This replica was removed or replaced, and the group no longer needs it. */
+    default void retired() {}
+
+    /** This replica has diverged from a quorum. */
+    void diverged(long sequence);
+
+    /**
+     * Submits a core command, such as a REJOIN, under this replica's own key. It goes to all replicas, this one
+     * included.
+     *
+     * @param operation a number that the key has not used
+     */
+    void rejoin(ByteString command, long operation);
+}

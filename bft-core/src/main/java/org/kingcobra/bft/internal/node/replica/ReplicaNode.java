@@ -1,0 +1,878 @@
+package org.kingcobra.bft.internal.node.replica;
+
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.governance.Erasure;
+import org.kingcobra.bft.internal.storage.log.PageFiles;
+import org.kingcobra.bft.internal.storage.log.ReplicaLog;
+import org.kingcobra.bft.internal.storage.log.WriteBarrier;
+import org.kingcobra.bft.internal.message.Admission;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.order.Effect;
+import org.kingcobra.bft.internal.order.Event;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.order.TimeFreshness;
+import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.internal.node.replica.Boot.Rosters;
+import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
+import org.kingcobra.bft.internal.storage.transfer.Snapshot;
+import org.kingcobra.bft.internal.storage.transfer.StateTransfer;
+import org.kingcobra.bft.internal.storage.transfer.TransferEffect;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
+import org.kingcobra.bft.internal.util.wire.BackupRequest;
+import org.kingcobra.bft.internal.util.wire.BackupResponse;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.internal.storage.state.LostPageException;
+import org.kingcobra.bft.internal.storage.state.Page;
+
+/**
+ * A complete replica, written as a deterministic state machine without threads, sockets or clocks.
+ *
+ * <p><b>Problem.</b> Consensus, execution, checkpoints, state transfer and the log are separate components, and many
+ * bugs appear only in their interaction. This class connects them, so that the simulator tests the same wiring that a
+ * server runs. The host, called the <i>shell</i>, passes in each event with the current time, and performs all I/O
+ * through {@link ReplicaIo}.
+ *
+ * <p><b>Steps.</b>
+ *
+ * <ol>
+ *   <li>The {@link OrderingReplica} handles the event, and returns effects: log records, messages and decided batches.
+ *   <li>The {@link WriteBarrier} appends the records to the write-ahead log, and delays later effects until the shell
+ *       confirms a sync.
+ *   <li>Released messages are sent. The {@link BatchExecutor} executes released batches, and the shell receives the
+ *       replies.
+ *   <li>When a checkpoint is due, the state is frozen and hashed incrementally. Once a quorum has signed its digest, it
+ *       is stored as a snapshot.
+ *   <li>If the replica lags far behind or has diverged, {@link StateTransfer} fetches a certified state, from which a
+ *       new executor is built.
+ * </ol>
+ *
+ * <p><b>Invariants.</b>
+ *
+ * <ul>
+ *   <li>With the default durability, no vote is sent before its log record is on disk.
+ *   <li>Batches execute in order, and execution pauses while a file of the state is missing.
+ *   <li>Steps 3 to 5 report their results as queued events, so the ordering protocol is never called reentrantly.
+ *   <li>While the log or the history (the archive of all batches) cannot be written, the replica handles no message and
+ *       only retries its writes.
+ *   <li>A snapshot replaces a batch in the log only after the history has stored that batch on disk.
+ * </ul>
+ *
+ * <p><b>Threads.</b> This class is not thread-safe. The shell calls {@link #start} first, and then one method at a
+ * time.
+ */
+public final class ReplicaNode {
+    /** The period in which a write to a full disk is retried. */
+    private static final long DISK_RETRY_MICROS = 100_000;
+
+    /** A sync of this many leader timeouts pauses the replica. Otherwise the effects that wait for it would fill the heap. */
+    private static final int HUNG_TIMEOUTS = 64;
+
+    private final ReplicaConfig config;
+    private final ReplicaIo io;
+    private final OrderingReplica order;
+    private final StateTransfer transfer;
+    private final ReconfigurationHandler reconfigurations;
+    private final VersionAnnouncer versionAnnouncer;
+    private final FaultReporter faultReporter;
+    private final AddressCheck addresses;
+    private final ReplayDivergenceCheck answers;
+    private final JavaReleaseCheck javaRelease;
+    private final CheckpointStates checkpoints;
+    private final CheckpointSchedule schedule;
+
+    /** Decisions that wait for lost pages, or for space on the disk. */
+    private final ArrayDeque<Effect.Deliver> deferred = new ArrayDeque<>();
+
+    private final ArrayDeque<Event> events = new ArrayDeque<>();
+    private final Optional<ReplicaLog> log;
+
+    /** The old batches for lagging peers, if this replica has no log. */
+    private final InMemoryDecisionLog heapDecisions;
+
+    private final WriteBarrier barrier;
+    private final AwakeClock clock;
+    private final PendingReads reads;
+    private final BackupServer backups;
+    private final boolean isLaterIncarnation;
+
+    /** The highest sequence in its log at the boot. */
+    private final long lastLogged;
+
+    /** The same, without the sequences for which it had only cast a WRITE. */
+    private final long lastLoggedAccept;
+
+    /** The latest change of each link, while the disk is full. */
+    private final TreeMap<Integer, Event> linkChanges = new TreeMap<>();
+
+    /** The log's position when this incarnation became a member; empty while it is none. */
+    private OptionalLong joinedAt = OptionalLong.empty();
+
+    /** The snapshot from the disk, until {@link #start}. */
+    private Optional<Snapshot> booted;
+
+    private BatchExecutor executor;
+    private boolean isHistoryStuck;
+    private boolean hasWarnedOfVotes;
+    private long storedCheckpoint;
+    private long retryMicros;
+    private long nowMicros;
+
+    /** The wall clock minus the shell's. It is set only once, so that a clock that jumps or stands cannot hold up the scrubber. */
+    private long epochOffsetMicros;
+
+    public ReplicaNode(ReplicaConfig config, ReplicaIo io, Boot boot) {
+        this.config = config;
+        this.io = io;
+        log = boot.log();
+        barrier = boot.barrier();
+        lastLogged = boot.highestSequence();
+        lastLoggedAccept = boot.highestAccepted();
+        isLaterIncarnation = !boot.incarnation().nonce().equals(Digest.ZERO);
+        clock = new AwakeClock(config.order().leaderTimeoutMicros() / 8);
+        executor = boot.executor();
+
+        log.map(ReplicaLog::pages).ifPresent(executor::keepPagesIn);
+        log.ifPresent(kept -> kept.pages().setPageBytes(executor.pageBytes()));
+        log.ifPresent(kept -> kept.keepPages(this::forEachPageInUse));
+        booted = boot.snapshot();
+        Replica self = config.replica();
+        Validation validation = config.validation().apply(() -> executor);
+        order = new OrderingReplica(
+                new Replica(self.membership().knowing(executor.configurations()), self.replicaId(), self.identity()),
+                config.order(),
+                validation,
+                boot.incarnation());
+        heapDecisions = new InMemoryDecisionLog(config.order());
+        order.serveFrom(log.isPresent() ? log.get().decisions() : heapDecisions);
+        transfer = new StateTransfer(
+                config.replica().membership(), config.replica().replicaId(), config.transfer());
+        executor.tolerateLostPermitsWhile(() -> !transfer.hasAllPages());
+        reconfigurations = new ReconfigurationHandler(config, io, order, transfer);
+        versionAnnouncer = new VersionAnnouncer(config, io, order);
+        addresses = new AddressCheck(
+                self.identity().id(),
+                config.order().idleStatusMicros(),
+                () -> configurations().newest(),
+                io.dialer(),
+                io::warn);
+        faultReporter = new FaultReporter(config, io, order, validation, addresses);
+        versionAnnouncer.read(executor);
+        faultReporter.read(executor);
+        answers = new ReplayDivergenceCheck(boot.incarnation().records(), executor.sequence(), barrier);
+        javaRelease = new JavaReleaseCheck(config, io);
+        javaRelease.restored(executor);
+        readTime();
+        checkpoints = new CheckpointStates(config.transfer().chunkBytes());
+        schedule = new CheckpointSchedule(config.order(), executor.pageBytes());
+        boot.snapshot().ifPresent(transfer::keep);
+        boot.snapshot().ifPresent(this::scheduleAfter);
+        backups = new BackupServer(order, transfer);
+        reads = new PendingReads(
+                this::executor,
+                () -> transfer.hasAllPages() && order.freshness().mayVote() ? order.readMark() : Optional.empty(),
+                config.order().leaderTimeoutMicros());
+    }
+
+    /** Starts the replica. The shell calls this before any other event. */
+    public void start(long atMicros) {
+        nowMicros = clock.at(atMicros);
+        reconfigurations.read(executor);
+        reconfigurations.follow();
+        performTransfer(transfer.use(executor.pageStore(), nowMicros));
+        if (!order.takesPart()) {
+            performTransfer(transfer.start(nowMicros));
+        }
+        booted.ifPresent(own -> performTransfer(transfer.complete(own, nowMicros)));
+        booted.ifPresent(this::certify);
+        booted = Optional.empty();
+        handle(new Event.Tick());
+    }
+
+    /** A look at the wall clock, about once a period. It may come before {@link #start} (rule 12). */
+    public void clockRead(TimeFreshness.Sample sample) {
+        order.freshness().onSample(sample);
+        if (epochOffsetMicros == 0) {
+            epochOffsetMicros = Math.max(0, sample.epochMicros() - sample.atMicros());
+        }
+    }
+
+    /** A message from an authenticated peer. Returns the reason if it was refused. */
+    public Optional<Refusal> receive(int from, Message message, long atMicros) {
+        nowMicros = clock.at(atMicros);
+        if (message instanceof Message.Probe probe) {
+            long syncMicros =
+                    isPaused() ? Message.Echo.PAUSED : order.fsyncLatencies().ownMicros(nowMicros);
+            perform(new Effect.Send(from, new Message.Echo(probe.sentMicros(), syncMicros)));
+            addresses.onProbe(from, nowMicros);
+        }
+        if (isPaused()) {
+            return Optional.of(Refusal.DISK_FULL);
+        }
+        if (message instanceof Message.Status status) {
+            reconfigurations.heardOf(from, status.membership(), nowMicros);
+        }
+        handle(new Event.Received(from, message));
+        return order.refusal();
+    }
+
+    /** A message of state transfer from an authenticated peer. */
+    public void receive(int from, TransferMessage message, long atMicros) {
+        nowMicros = clock.at(atMicros);
+        if (!isPaused() && (!(message instanceof TransferMessage.FoundChunk) || hasSpaceForPages())) {
+            reconfigurations.receive(from, message, nowMicros);
+            performTransfer(transfer.received(from, message, nowMicros));
+            run();
+        }
+    }
+
+    /** Takes a page of the configuration chain from any source. The bytes are verified here. */
+    public void learn(ByteString links, long atMicros) {
+        nowMicros = clock.at(atMicros);
+        reconfigurations.learn(links);
+        reconfigurations.follow();
+    }
+
+    /** All known configurations. The state may not have reached them yet. */
+    public ConfigurationChain configurations() {
+        return order.membership().chain();
+    }
+
+    /** A client's request, which may be any bytes. The shell sends a {@code BUSY} result to the client. */
+    public Admission submit(ByteString envelope, long atMicros) {
+        nowMicros = clock.at(atMicros);
+        return isPaused() ? Admission.busy("the disk is full") : order.submit(envelope, nowMicros);
+    }
+
+    /** The link to a peer was established again. Messages may be lost, so both replicas send STATUS at once. */
+    public void linked(int peer, long atMicros) {
+        nowMicros = clock.at(atMicros);
+        addresses.onLinked(peer);
+        linkChanged(peer, new Event.Linked(peer));
+        if (!isPaused()) {
+            perform(new Effect.Send(peer, new Message.Probe(nowMicros)));
+        }
+    }
+
+    /** The link to a peer has closed. If the peer leads, this replica suspects it at once. */
+    public void unlinked(int peer, long atMicros) {
+        nowMicros = clock.at(atMicros);
+        addresses.onUnlinked(peer);
+        linkChanged(peer, new Event.Unlinked(peer));
+    }
+
+    /** An authenticated peer has dialed the address that it has on record for this replica, and has arrived here. */
+    public void reachedBy(int peer, ClientId key, String address) {
+        addresses.onReached(peer, key, address, nowMicros);
+    }
+
+    public AddressCheck addresses() {
+        return addresses;
+    }
+
+    private void linkChanged(int peer, Event change) {
+        linkChanges.put(peer, change);
+        if (!isPaused()) {
+            run();
+        }
+    }
+
+    /** Begins a planned stop. The shell keeps running until {@link #hasHandedOver}, or until its own deadline. */
+    public void handOver(long atMicros) {
+        nowMicros = clock.at(atMicros);
+        if (!isPaused()) {
+            handle(new Event.HandOver());
+        }
+    }
+
+    /** Whether a stop now costs the group no further leader change. */
+    public boolean hasHandedOver() {
+        return order.hasHandedOver();
+    }
+
+    /** The inbox is empty, so a leader proposes. A shell also calls this after every few hundred events. */
+    public void settle(long atMicros) {
+        nowMicros = clock.at(atMicros);
+        long executed = -1;
+        while (!isPaused() && executed < executor.sequence()) { // Executing a batch advances the window.
+            executed = executor.sequence();
+            handle(new Event.Settled());
+        }
+        reads.settle(atMicros);
+    }
+
+    /**
+     * The sync that {@link ReplicaIo#sync} asked for is confirmed.
+     *
+     * @param tookMicros the time of the disk alone, without the wait for this replica's thread
+     */
+    public void synced(long position, long tookMicros, long atMicros) {
+        nowMicros = clock.at(atMicros);
+        order.fsyncLatencies().onSynced(tookMicros);
+        performAll(barrier.synced(position));
+        if (order.pendingEnvelopes() == 0) { // Otherwise each sync for a request would wait for a slice.
+            log.filter(ReplicaLog::isSliceDue).ifPresent(ReplicaLog::writeSlice);
+        }
+        run();
+    }
+
+    /**
+     * The time from {@link #nextWakeMicros()} has come. While the disk is full, the replica only retries its writes.
+     */
+    public void tick(long atMicros) {
+        nowMicros = clock.at(atMicros);
+        order.fsyncLatencies().setHistoryMicros(io.historySyncMicros());
+        if (isPaused()) {
+            log.filter(any -> isHistoryStuck).ifPresent(ReplicaLog::dropRetained); // They may share a disk.
+            isHistoryStuck = !io.writeHistory();
+            performAll(barrier.retry());
+            retryMicros = nowMicros + DISK_RETRY_MICROS;
+            run();
+        } else {
+            digestSomePages();
+            log.ifPresent(kept -> kept.pages().scrub(atMicros + epochOffsetMicros));
+            performTransfer(transfer.tick(nowMicros));
+            handle(new Event.Tick());
+        }
+        if (!hasWarnedOfVotes && log.filter(ReplicaLog::hasDroppedVotes).isPresent()) {
+            hasWarnedOfVotes = true;
+            io.warn("has dropped old votes, because its disk is full or fails. 'kingcobra find-fork' can"
+                    + " now audit fewer batches: free some disk space");
+        }
+        syncIf(barrier.wantsSync()); // Also on a full disk: a sync lets old files be deleted.
+    }
+
+    /** Stops the replica cleanly, and marks its log as holding every vote that it has sent. No event may follow. */
+    public void stop() {
+        if (!barrier.isStuck()) {
+            log.ifPresent(ReplicaLog::finishCheckpoint);
+            log.ifPresent(kept -> kept.vouch(true));
+        }
+    }
+
+    /** The time of the next {@link #tick}, by the shell's clock. The shell calls this before it sleeps. */
+    public long nextWakeMicros() {
+        return clock.wakeAt(ownWakeMicros());
+    }
+
+    /** The time of the latest input, without the pauses of this process. PROBEs carry this time. */
+    public long awakeMicros() {
+        return nowMicros;
+    }
+
+    private long ownWakeMicros() {
+        if (isPaused()) {
+            return retryMicros;
+        } else if (reads.isBusy()) {
+            return nowMicros;
+        }
+        long next = Longs.min(
+                reads.nextWakeMicros(nowMicros),
+                transfer.nextWakeMicros(),
+                reconfigurations.nextWakeMicros(),
+                versionAnnouncer.nextWakeMicros(),
+                javaRelease.nextWakeMicros(),
+                faultReporter.nextWakeMicros());
+        return Math.min(order.nextWakeMicros(), checkpoints.isBusy() ? nowMicros : next);
+    }
+
+    /** The executor with the replicated state. The caller must not change it. */
+    public BatchExecutor executor() {
+        return executor;
+    }
+
+    /** An unordered read. It is answered now, or in a later {@link #settle} (rule 15). */
+    public void read(PendingReads.ReadRequest request, long atMicros) {
+        order.freshness().at(atMicros);
+        reads.add(request, atMicros);
+    }
+
+    /**
+     * Answers one request of a backup. The shell has checked that the asker may read the state.
+     *
+     * @param asker the replica whose key asks, or -1 for the authority
+     */
+    public BackupResponse.Builder answerBackup(int asker, BackupRequest request, long atMicros) {
+        nowMicros = clock.at(atMicros);
+        BackupResponse.Builder response = backups.answer(asker, request, nowMicros);
+        if (request.hasConfiguration()) {
+            response.getHeadBuilder()
+                    .setSequence(executor.sequence())
+                    .setChainHead(executor.chainHead().bytes())
+                    .setWritesAfter(schedule.lastSequence())
+                    .setWrites(answers.writesSinceCheckpoint());
+        }
+        return response;
+    }
+
+    public ResourceUsage holdings() {
+        return new ResourceUsage(
+                order.pendingEnvelopes(), order.openSequences(), checkpoints.size() + transfer.snapshots());
+    }
+
+    /** After a {@link LostPageException}: whether the shell should {@link #stop} this replica, and start it again from its disk. */
+    public boolean needsRestart() {
+        return log.filter(kept -> kept.pages().hasFoundDamage()).isPresent();
+    }
+
+    /**
+     * On a lost page that commands read: end this run. The next one writes a young page anew from the log, and fetches an old one.
+     * Any other page belongs only to snapshots, which the next ones replace. They also replace a damaged index.
+     */
+    private void onDamage(PageFiles.Damage damage) {
+        executor.forEachStoredPage(page -> {
+            if (!damage.isOnlyIndex() && page.equals(damage.page())) {
+                throw damage.cause();
+            }
+        });
+        io.damaged("replaces a snapshot at its next checkpoint, because "
+                + damage.cause().getMessage());
+    }
+
+    private boolean hasSpaceForPages() {
+        return log.isEmpty() || log.get().takesPages();
+    }
+
+    private void forEachPageInUse(Consumer<Page> action) {
+        executor.forEachStoredPage(action);
+        checkpoints.forEachPage(action);
+        transfer.forEachPage(action);
+    }
+
+    /** The newest certificate here that holds a signature of this peer, for the peer's {@link #hasForgotten}. */
+    public Optional<Certificate> newestSignedBy(int peer) {
+        return order.newestSignedBy(peer);
+    }
+
+    /**
+     * Whether the certificate proves that this replica has cast a vote that its files lack. Its folder then is an old copy, or
+     * has lost its end. The certificate may come from anybody, because only this replica's own signature counts. An incarnation
+     * that has begun with empty files expects such votes, until it has caught up and takes part.
+     */
+    public boolean hasForgotten(Certificate certificate) {
+        boolean isDecision = certificate.kind() == SignedKind.ACCEPT;
+        boolean isUnknown =
+                certificate.sequence() > Math.max(isDecision ? lastLoggedAccept : lastLogged, order.lastAccepted());
+        boolean isContradicted = isDecision
+                && order.decision(certificate.sequence())
+                        .filter(own -> !own.certificate().digest().equals(certificate.digest()))
+                        .isPresent()
+                && order.membership().accepts(certificate, SignedKind.ACCEPT);
+        return (isDecision || certificate.kind() == SignedKind.CHECKPOINT)
+                && (!isLaterIncarnation || lastLogged > 0 || order.takesPart())
+                && (isUnknown || isContradicted)
+                && order.membership()
+                        .isSignedBy(
+                                certificate,
+                                config.replica().replicaId(),
+                                config.replica().identity().id());
+    }
+
+    /** Whether this is a later incarnation than the first. */
+    public boolean isLaterIncarnation() {
+        return isLaterIncarnation;
+    }
+
+    public boolean takesPart() {
+        return order.takesPart();
+    }
+
+    /** Whether this replica is a standby that could replace a voter. */
+    public boolean isStandingBy() {
+        return order.isStandingBy() && hasAllPages();
+    }
+
+    /**
+     * Whether this replica would vote again after a crash and a restart from its disk. Until then, an amnesiac replica
+     * counts against f.
+     */
+    public boolean isDurableMember() {
+        return order.takesPart() && !isPaused() && joinedAt.stream().anyMatch(barrier::isOnDisk) && hasAllPages();
+    }
+
+    /** Whether a crash now would lose no write. Under steady load that may never be true. */
+    public boolean isAtRest() {
+        return barrier.isAtRest();
+    }
+
+    /** Whether this replica is fetching a state, or the lost pages of one. */
+    public boolean isFetchingState() {
+        return transfer.isUnderWay() || !transfer.hasAllPages();
+    }
+
+    /** It is empty unless the replica downloads a snapshot. */
+    public Optional<DownloadProgress> downloadProgress() {
+        return transfer.progress();
+    }
+
+    /** Whether this replica has all pages of its state. Until then it executes nothing. */
+    public boolean hasAllPages() {
+        return transfer.hasAllPages();
+    }
+
+    /**
+     * Whether this replica is about to replay its log, which needs no peer. A replay that differs throws {@link
+     * org.kingcobra.bft.internal.execution.IncompatibleServicesException}.
+     */
+    public boolean isReplaying() {
+        return barrier.isStarting() && !barrier.isStuck() && answers.hasUnreplayed();
+    }
+
+    /** The highest sequence that this replica has executed, in this run or in an earlier one. */
+    public long lastAnswered() {
+        return Math.max(executor.sequence(), answers.lastUnreplayed());
+    }
+
+    /**
+     * How far the checkpoints cover the log, as sequences.
+     *
+     * @param needed the last batch that another release might execute differently
+     * @param taken the last checkpoint, which need not be stable yet
+     * @param stable the last stable checkpoint of this run. {@link #stop} completes its snapshot
+     */
+    public record CheckpointProgress(long needed, long taken, long stable) {}
+
+    public CheckpointProgress checkpointProgress() {
+        return new CheckpointProgress(answers.lastCodeDependent(), schedule.lastSequence(), storedCheckpoint);
+    }
+
+    /** Whether the group has its services, and has recorded which versions this replica can run. */
+    public boolean isAnnounced() {
+        return versionAnnouncer.isRecorded() && executor.hasServices();
+    }
+
+    /** The installed regency, as slot 0 of it. */
+    public Slot regency() {
+        return order.regency();
+    }
+
+    /** The installed regency and its leader, for clients. */
+    public LeaderHint leaderHint() {
+        Slot installed = order.regency();
+        return new LeaderHint(
+                installed.membership(), installed.regency(), order.membership().leader(installed.regency()));
+    }
+
+    /**
+     * The ordering protocol, for inspection. Empty while the disk is full, because the protocol then handles no event.
+     */
+    public Optional<OrderingReplica> order() {
+        return isPaused() ? Optional.empty() : Optional.of(order);
+    }
+
+    @Override
+    public String toString() {
+        return order + (transfer.isUnderWay() ? ", taking a state" : "");
+    }
+
+    /** Whether the replica waits for a disk that is full, fails or hangs. */
+    private boolean isPaused() {
+        return barrier.isStuck()
+                || isHistoryStuck
+                || order.fsyncLatencies().pendingMicros(nowMicros)
+                        > HUNG_TIMEOUTS * config.order().leaderTimeoutMicros();
+    }
+
+    private void certify(Snapshot snapshot) {
+        io.certified(snapshot);
+        isHistoryStuck = !io.writeHistory();
+    }
+
+    private void handle(Event event) {
+        events.add(event);
+        run();
+    }
+
+    private void run() {
+        log.ifPresent(kept -> kept.pages().takeDamages().forEach(this::onDamage));
+        log.flatMap(kept -> kept.decisions().takeDamage()).ifPresent(io::damaged);
+        order.freshness().at(clock.shellMicros());
+        if (!linkChanges.isEmpty() && !isPaused()) {
+            events.addAll(linkChanges.values());
+            linkChanges.clear();
+        }
+        executeDeferred();
+        for (Event next = events.poll(); next != null; next = events.poll()) {
+            performAll(barrier.offer(order.step(next, nowMicros)));
+        }
+        reconfigurations.follow();
+        if (!isPaused()) {
+            order.roundTrips().takeProbe(nowMicros).ifPresent(this::broadcast);
+        }
+        if (!transfer.isUnderWay()) { // A newer state may have a release that fits.
+            javaRelease.check(executor, storedCheckpoint);
+        }
+        javaRelease.hasten(executor, nowMicros);
+        reconfigurations.endorse(executor, nowMicros);
+        if (!isReplaying()) {
+            versionAnnouncer.announce(executor, nowMicros);
+            faultReporter.submit(executor, hasAllPages(), nowMicros);
+        }
+        if (!order.takesPart()) {
+            joinedAt = OptionalLong.empty();
+        } else if (joinedAt.isEmpty()) {
+            joinedAt = barrier.position();
+        }
+        syncIf(barrier.needsSync());
+    }
+
+    private void syncIf(boolean isNeeded) {
+        if (isNeeded && !order.fsyncLatencies().isSyncing()) {
+            order.fsyncLatencies().onSyncBegun(nowMicros);
+            io.sync(barrier.beginSync());
+        }
+    }
+
+    private void performAll(List<Effect> released) {
+        released.forEach(this::perform);
+    }
+
+    /** An {@link Effect.Append} never gets here, because the write barrier consumes it. */
+    private void perform(Effect effect) {
+        if (effect instanceof Effect.Send send) {
+            if (reconfigurations.peers().contains(send.to())) { // An old certificate may name a removed replica.
+                io.send(send.to(), send.message());
+            }
+        } else if (effect instanceof Effect.Broadcast broadcast) {
+            broadcast(broadcast.message());
+        } else if (effect instanceof Effect.Deliver deliver) {
+            deliver(deliver);
+        } else if (effect instanceof Effect.Behind behind) {
+            onBehind(behind);
+        } else if (effect instanceof Effect.Diverged diverged) {
+            onDiverged(diverged.checkpoint());
+        } else if (effect instanceof Effect.Rejoin rejoin) {
+            // The REJOIN of a learner gives it a vote, so it first needs the whole state and a working address.
+            if ((!isFetchingState() && addresses.allowsRejoin(nowMicros))
+                    || order.membership().isVoter(config.replica().replicaId())) {
+                io.rejoin(
+                        CoreCommands.rejoin(rejoin.nonce().bytes()),
+                        executor.firstFreeOperation(config.replica().identity().id()));
+            }
+        } else if (effect instanceof Effect.Stable stable) {
+            onStable(stable.checkpoint());
+        } else if (effect instanceof Effect.Report report) {
+            io.report(report.evidence());
+            faultReporter.report(report.evidence());
+        } else {
+            throw new IllegalArgumentException("unexpected effect: " + effect);
+        }
+    }
+
+    private void onDiverged(Certificate checkpoint) {
+        io.diverged(checkpoint.sequence());
+        log.ifPresent(kept -> io.warn(kept.keepVotes(checkpoint.sequence())
+                .map(note -> "keeps its votes until you delete its file " + note
+                        + ". If the service is deterministic, run 'kingcobra find-fork' on the folders of all replicas")
+                .orElse("has no disk space to keep its votes: copy its folder now, for 'kingcobra find-fork'")));
+        fetchState(checkpoint);
+    }
+
+    /** Peers retain the decisions after a state that this replica is fetching or has installed, so it needs no newer one. */
+    private void onBehind(Effect.Behind behind) {
+        if (!transfer.isDownloading() && executor.sequence() <= behind.delivered()) {
+            if (!transfer.isUnderWay()) {
+                io.lacksBatch(behind.delivered() + 1);
+            }
+            fetchState(behind.checkpoint());
+        }
+    }
+
+    /** Fetches the state of this checkpoint, or of a later one. */
+    private void fetchState(Certificate checkpoint) {
+        performTransfer(transfer.need(checkpoint, nowMicros));
+    }
+
+    private void onStable(Certificate checkpoint) {
+        checkpoints.stable(checkpoint).ifPresent(this::keep);
+        storedCheckpoint = checkpoint.sequence();
+        io.stable(checkpoint.sequence());
+    }
+
+    private void broadcast(Message message) {
+        for (int to : reconfigurations.peers()) {
+            if (order.isOfUse(message, to)) {
+                io.send(to, message);
+            }
+        }
+    }
+
+    private void deliver(Effect.Deliver effect) {
+        deferred.add(effect);
+        executeDeferred();
+    }
+
+    private void executeDeferred() {
+        while (!deferred.isEmpty()
+                && transfer.hasAllPages()
+                && hasSpaceForPages()
+                && javaRelease.allowsNextBatch(executor)) {
+            execute(deferred.remove());
+        }
+    }
+
+    private void execute(Effect.Deliver effect) {
+        long sequence = effect.decision().sequence();
+        if (sequence != executor.sequence() + 1) {
+            return; // The state was replaced after this batch was delivered.
+        }
+        DecidedBatch batch = new DecidedBatch(
+                sequence, effect.batch().envelopes(), effect.batch().digests());
+        long before = Rosters.newestId(executor);
+        schedule.logged(effect.batch().bytes());
+        Digest previousHead = executor.chainHead();
+        BatchOutcome execution = io.execute(batch, () -> apply(batch));
+        answers.add(previousHead, execution, executor::services);
+        Message.Decided decided = new Message.Decided(effect.decision(), effect.batch());
+        if (log.isEmpty()) {
+            heapDecisions.add(decided);
+        }
+        io.chained(decided, previousHead, execution);
+        isHistoryStuck = !io.writeHistory();
+        io.executed(batch, execution);
+        reads.onExecuted(execution.work(), clock.shellMicros());
+        log.ifPresent(ReplicaLog::writeSlice);
+        onStateChanged();
+        boolean hasOrdered = Rosters.newestId(executor) > before;
+        Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(executor)) : Optional.empty();
+        events.add(new Event.Executed(sequence, ordered, execution.work()));
+        if (schedule.lastSequence() == sequence) {
+            answers.checkpointed();
+            digestSomePages();
+        } else if (config.order().mayCheckpointAt(sequence)) {
+            events.add(new Event.Deferred(sequence));
+        }
+    }
+
+    /**
+     * Executes a batch and freezes a checkpoint, if one is due. Both call the services, so both need the execution
+     * stack.
+     */
+    private BatchOutcome apply(DecidedBatch batch) {
+        BatchOutcome execution = executor.apply(batch);
+        schedule.flushed(executor.flushedBytes());
+        if (javaRelease.switchesAfter(executor) || schedule.isDue(batch.sequence(), executor::changedAt)) {
+            schedule.taken(batch.sequence(), checkpoints.freeze(executor));
+        } else if (config.order().mayCheckpointAt(batch.sequence())) {
+            executor.updatePages();
+        }
+        return execution;
+    }
+
+    private void onStateChanged() {
+        reconfigurations.read(executor);
+        versionAnnouncer.read(executor);
+        faultReporter.read(executor);
+        readTime();
+    }
+
+    private void readTime() {
+        order.freshness()
+                .onState(
+                        executor.agreedTimeMicros(),
+                        executor.readingMicros(config.replica().identity().id()));
+    }
+
+    private void scheduleAfter(Snapshot state) {
+        schedule.restored(state.sequence(), state.state().pages().size());
+    }
+
+    private void digestSomePages() {
+        checkpoints.digestSome().ifPresent(state -> {
+            io.reached(state.sequence(), state.digest());
+            events.add(new Event.Reached(state.sequence(), state.digest()));
+        });
+    }
+
+    /**
+     * Stores a stable snapshot. If a disk is full, or a service has failed to write its state, the log is kept until
+     * a later checkpoint.
+     */
+    private void keep(Snapshot snapshot) {
+        certify(snapshot);
+        transfer.keep(snapshot);
+        long erasedAt = snapshot.state().erasedAt();
+        long erasureBatches = (long) Erasure.CHECKPOINTS * config.order().checkpointInterval();
+        order.trimDecisions(
+                (long) snapshot.state().pages().size() * config.transfer().chunkBytes(),
+                erasedAt == 0 ? 0 : erasedAt + erasureBatches);
+        if (!isHistoryStuck && !snapshot.state().pages().isEmpty()) {
+            log.ifPresent(kept -> kept.beginCheckpoint(
+                    CheckpointStates.snapshot(snapshot), config.sliceBytes(snapshot, schedule.lastBatches())));
+        }
+    }
+
+    // Effects are performed between steps, so neither state transfer nor ordering is entered twice.
+    private void performTransfer(List<TransferEffect> effects) {
+        effects.forEach(this::performTransfer);
+    }
+
+    private void performTransfer(TransferEffect effect) {
+        if (effect instanceof TransferEffect.Send send) {
+            if (reconfigurations.peers().contains(send.to())) {
+                io.send(send.to(), send.message());
+            }
+        } else if (effect instanceof TransferEffect.Show show) {
+            broadcast(new Message.StableCheckpoint(show.checkpoint()));
+        } else if (effect instanceof TransferEffect.Install install) {
+            install(install.state());
+        } else if (effect instanceof TransferEffect.ReportDamage damage) {
+            io.damaged(damage.what());
+        } else if (effect instanceof TransferEffect.NothingNewer) {
+            events.add(new Event.UpToDate());
+        } else if (effect instanceof TransferEffect.Suspect suspect) {
+            io.suspect(suspect.donor(), suspect.why());
+        } else {
+            throw new IllegalArgumentException("unknown effect: " + effect);
+        }
+    }
+
+    private void install(Snapshot state) {
+        long sequence = state.sequence();
+        if (sequence <= executor.sequence() && !(order.isDiverged() && sequence >= order.stableSequence())) {
+            // Decisions have overtaken the transfer, or the later ones are no longer kept.
+            events.add(new Event.UpToDate());
+            return;
+        }
+        io.installing(transfer.lastCompleted());
+        BatchExecutor transferred =
+                CheckpointStates.restored(state, config.newExecutor().get(), executor);
+        OptionalLong fork = executor.fork(transferred);
+        if (fork.isPresent()) {
+            throw new ForkException(fork.getAsLong(), executor.sequence());
+        }
+        // This marks the fetched pages as used. It must precede any write, because a failed write deletes unused pages.
+        checkpoints.restored(state);
+        answers.restored(sequence, lastAnswered());
+        executor = transferred;
+        javaRelease.restored(executor);
+        onStateChanged();
+
+        scheduleAfter(state);
+        barrier.takeOver(CheckpointStates.snapshot(state));
+        io.restored(executor);
+        certify(state);
+        events.add(new Event.Restored(state.checkpoint(), Rosters.current(executor), Rosters.next(executor)));
+
+        performTransfer(transfer.use(executor.pageStore(), nowMicros));
+    }
+}

@@ -1,0 +1,70 @@
+package org.kingcobra.bft.internal.storage.log;
+
+import java.util.Optional;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Slot;
+
+/**
+ * Decides when log compaction may discard a record. A record is obsolete once a checkpoint covers its sequence number,
+ * or once a newer record on the same subject (its <i>topic</i>) supersedes it.
+ */
+final class Retention {
+    /** A record is needed either up to a sequence or under a topic, never both. */
+    record Need(long sequence, Optional<RecordTopic> topic) {}
+
+    private Retention() {}
+
+    static Need of(LogRecord entry) {
+        if (entry instanceof LogRecord.Wrote wrote) {
+            return until(wrote.write().slot().sequence());
+        } else if (entry instanceof LogRecord.Accepted accepted) {
+            return until(accepted.accept().slot().sequence());
+        } else if (entry instanceof LogRecord.Decided decided) {
+            return until(decided.decision().sequence());
+        } else if (entry instanceof LogRecord.Executed executed) {
+            return until(executed.sequence());
+        } else if (entry instanceof LogRecord.Stopped stopped) {
+            return newest(RecordTopic.Kind.STOPPED, stopped.stop().slot());
+        } else if (entry instanceof LogRecord.Led lead) {
+            return newest(RecordTopic.Kind.LED, lead.regency());
+        } else if (entry instanceof LogRecord.Entered entered) {
+            return newest(RecordTopic.Kind.ENTERED, entered.regency());
+        } else {
+            throw new IllegalArgumentException("unknown log record: " + entry);
+        }
+    }
+
+    private static Need until(long sequence) {
+        return new Need(sequence, Optional.empty());
+    }
+
+    private static Need newest(RecordTopic.Kind kind, Slot regency) {
+        return new Need(0, Optional.of(new RecordTopic(kind, regency.membership())));
+    }
+
+    /**
+     * The subject of a promise about regencies. Only the newest record of each topic matters.
+     *
+     * @param membership the membership in which the promise binds. It is dropped when the log is truncated in a later
+     *     one
+     */
+    record RecordTopic(Kind kind, long membership) implements Comparable<RecordTopic> {
+        /** The kinds of promises. */
+        enum Kind {
+            STOPPED,
+            LED,
+            ENTERED
+        }
+
+        @Override
+        public int compareTo(RecordTopic other) {
+            int byMembership = Long.compare(membership, other.membership);
+            return byMembership == 0 ? kind.compareTo(other.kind) : byMembership;
+        }
+
+        /** The lowest topic of a membership. */
+        static RecordTopic firstOf(long membership) {
+            return new RecordTopic(Kind.STOPPED, membership);
+        }
+    }
+}

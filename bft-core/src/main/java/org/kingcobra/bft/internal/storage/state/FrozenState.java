@@ -1,0 +1,100 @@
+package org.kingcobra.bft.internal.storage.state;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.kingcobra.bft.internal.util.wire.CollectionSummary;
+import org.kingcobra.bft.internal.util.wire.SpaceSummary;
+import org.kingcobra.bft.internal.util.wire.StateSummary;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.internal.storage.state.Page.PageList;
+
+/**
+ * A state at one moment. Its pages are digested in steps, while the live state keeps changing. Services do not use this
+ * class.
+ */
+public final class FrozenState {
+    private record Part(ByteString name, PageList pages) {}
+
+    /** @param parts in order of name */
+    private record Space(String name, List<Part> parts) {}
+
+    private final long sequence;
+    private final Digest chainHead;
+    private final List<Space> spaces = new ArrayList<>();
+
+    private final List<Page> pages = new ArrayList<>();
+    private int digested;
+    private long erasedAt;
+
+    /** An empty state after this batch. {@link StateSpace#addTo} fills it. */
+    public FrozenState(long sequence, Digest chainHead) {
+        this.sequence = sequence;
+        this.chainHead = chainHead;
+    }
+
+    /** Sets {@link StateImage#erasedAt}, and returns this state. */
+    public FrozenState erasedAt(long batch) {
+        erasedAt = batch;
+        return this;
+    }
+
+    void beginSpace(String name) {
+        spaces.add(new Space(name, new ArrayList<>()));
+    }
+
+    void add(String collection, ReplicatedCollection contents) {
+        PageList own = PageList.copyOf(contents.pages());
+        for (int i = 0; i < own.size(); i++) {
+            pages.add(own.get(i));
+        }
+        spaces.get(spaces.size() - 1).parts().add(new Part(ByteString.copyFromUtf8(collection), own));
+    }
+
+    /** Passes on the pages that may lie on disk. Their digests are known. */
+    public void forEachStoredPage(Consumer<Page> action) {
+        pages.stream().filter(Page::isReadOnDemand).forEach(action);
+    }
+
+    /** The number of pages of all spaces. */
+    public int pageCount() {
+        return pages.size();
+    }
+
+    /**
+     * Digests at most {@code pagesMax} further pages. Pages that were digested for an earlier state do not count.
+     *
+     * @return whether all pages are digested
+     */
+    public boolean digest(int pagesMax) {
+        int left = pagesMax;
+        while (digested < pages.size() && left > 0) {
+            left -= pages.get(digested).isDigested() ? 0 : 1;
+            pages.get(digested).digest();
+            digested++;
+        }
+        return digested == pages.size();
+    }
+
+    /** The whole image. It first digests the remaining pages. */
+    public StateImage image() {
+        StateSummary.Builder summary = StateSummary.newBuilder()
+                .setSequence(sequence)
+                .setErasedAt(erasedAt)
+                .setChainHead(chainHead.bytes());
+        for (Space space : spaces) {
+            SpaceSummary.Builder described = SpaceSummary.newBuilder().setName(space.name());
+            Digest.Hasher root = Digest.hasher();
+            for (Part part : space.parts()) {
+                described.addCollections(CollectionSummary.newBuilder()
+                        .setNameBytes(part.name())
+                        .setPages(part.pages().size()));
+                StateSpace.addRoot(root, part.name(), part.pages().digest());
+            }
+            summary.addSpaces(described.setRoot(root.digest().bytes()));
+        }
+        ByteString bytes = summary.build().toByteString();
+        return new StateImage(bytes, pages);
+    }
+}

@@ -1,0 +1,43 @@
+package org.kingcobra.bft.internal.storage.state;
+
+import java.util.List;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.internal.storage.state.Page.PageList;
+
+/** One named part of a service's state. */
+public interface ReplicatedCollection {
+    /**
+     * The contents as pages, which later changes must not affect. Equal histories give equal pages, also across a
+     * {@link #restore}. The cost should grow with the changes since the last call, and be small for each unchanged page.
+     */
+    List<Page> pages();
+
+    /**
+     * Does work in advance that would make the next {@link #pages()} slow. The executor calls this between checkpoints
+     * that are far apart. It changes neither the contents nor their pages.
+     */
+    default void updatePages() {}
+
+    /** One digest for the contents as they are now. Equal histories give equal digests. */
+    default Digest root() {
+        return digestOf(pages());
+    }
+
+    /**
+     * Replaces the contents by pages that {@link #pages()} returned. Nothing is journaled.
+     *
+     * @throws MalformedStateException if the pages do not decode
+     */
+    void restore(List<Page> pages) throws MalformedStateException;
+
+    /** Whether {@link #restore} gets pages that may lie on disk. Only the library's own maps can keep those from being deleted. */
+    default boolean readsOnDemand() {
+        return false;
+    }
+
+    /** A digest over the digests of pages, which are brought up to date. */
+    static Digest digestOf(List<Page> pages) {
+        return PageList.copyOf(pages).digest();
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.internal.client;
-
-import org.jspecify.annotations.NullMarked;

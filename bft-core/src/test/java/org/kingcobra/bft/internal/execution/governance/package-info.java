@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.bft.internal.execution.governance;
+
+import org.jspecify.annotations.NullMarked;

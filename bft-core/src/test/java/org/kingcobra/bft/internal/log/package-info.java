@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.internal.log;
-
-import org.jspecify.annotations.NullMarked;

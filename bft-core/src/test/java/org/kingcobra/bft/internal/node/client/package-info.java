@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.bft.internal.node.client;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,120 @@
+package org.kingcobra.bft.internal.node.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
+import org.kingcobra.bft.model.ClientId;
+
+/** In virtual time, a sender whose connection reads nothing while it is in debt. */
+class SenderBudgetsTest {
+    private static final List<ClientId> PEERS = Stream.of("1", "2", "3")
+            .map(name -> Identities.wellKnown(name).id())
+            .toList();
+    private static final ClientId PEER = PEERS.get(0);
+    private static final long SECOND_MICROS = 1_000_000;
+
+    private final SenderBudgets budgets = new SenderBudgets();
+    private long nowMicros = 1;
+
+    /** The frames that are read in ten seconds. */
+    private int flood(Runnable frame) {
+        int frames = 0;
+        for (long end = nowMicros + 10 * SECOND_MICROS; nowMicros < end; frames++) {
+            frame.run();
+            nowMicros += Math.max(1, budgets.pauseMicros(PEER, nowMicros));
+        }
+        return frames;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16777216, 0, 2", "4194304, 0, 6", "120, 1, 1500", "2, 0, 47000"})
+    void aFloodIsReadAtAFixedRateAfterItsBurst(int bytes, int signatures, int perSecondMax) {
+        Runnable frame = () -> budgets.charge(PEER, bytes, signatures, nowMicros);
+        flood(frame);
+        int frames = flood(frame);
+        assertTrue(frames > 5 * perSecondMax && frames <= 10 * perSecondMax, () -> frames + " frames");
+        assertEquals(0, budgets.pauseMicros(PEERS.get(1), nowMicros));
+    }
+
+    @Test
+    void forwardsOfManySmallOperationsAreReadFarMoreSlowly() {
+        Runnable frame = () -> {
+            budgets.charge(PEER, 16 << 10, 0, nowMicros);
+            budgets.chargeForward(PEER, 16 << 10, nowMicros);
+        };
+        flood(frame);
+        assertTrue(flood(frame) <= 700);
+    }
+
+    @Test
+    void aMalformedFramePausesItsSenderForASecond() {
+        assertEquals(10, flood(() -> budgets.malformed(PEER, nowMicros)));
+        assertEquals(0, budgets.pauseMicros(PEER, nowMicros));
+    }
+
+    /** No time passes, so only the refunds pay. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 200, 16 << 10, 4 << 20})
+    void aPeerThatVotesForEachBatchAndSendsItsDecisionIsNeverPaused(int batchBytes) {
+        for (int batch = 0; batch < 10_000; batch++) {
+            budgets.charge(PEER, 120, 2, nowMicros);
+            budgets.charge(PEER, 120, 2, nowMicros);
+            budgets.charge(PEER, batchBytes + 400, 3, nowMicros);
+            assertEquals(0, budgets.pauseMicros(PEER, nowMicros));
+            budgets.executed(PEERS, batchBytes, nowMicros);
+        }
+    }
+
+    @Test
+    void refundsDoNotShortenThePauseForAMalformedFrame() {
+        budgets.malformed(PEER, nowMicros);
+        budgets.executed(PEERS, 64 << 20, nowMicros);
+        assertEquals(SECOND_MICROS, budgets.pauseMicros(PEER, nowMicros));
+        assertEquals(0, budgets.pauseMicros(PEER, nowMicros + SECOND_MICROS));
+    }
+
+    @Test
+    void eachExecutedBatchMakesOneForwardFree() {
+        assertFalse(budgets.takeForward(PEER, nowMicros));
+        budgets.executed(PEERS, 0, nowMicros);
+        assertTrue(budgets.takeForward(PEER, nowMicros));
+        assertFalse(budgets.takeForward(PEER, nowMicros));
+    }
+
+    @Test
+    void theSyncOfALargeGroupPausesNoLeader() {
+        budgets.charge(PEER, 16 << 20, 40_000, nowMicros);
+        assertEquals(0, budgets.pauseMicros(PEER, nowMicros));
+    }
+
+    @Test
+    void onlyTheFirstAnswerToARequestForDataIsFree() {
+        TransferMessage answer = new TransferMessage.FoundChunk(8, 1, ByteString.EMPTY);
+        budgets.sent(PEER, new TransferMessage.AskChunk(8, 1), nowMicros);
+
+        assertFalse(budgets.takeAwaited(PEERS.get(1), answer, nowMicros));
+        assertFalse(budgets.takeAwaited(PEER, new TransferMessage.FoundChunk(8, 2, ByteString.EMPTY), nowMicros));
+        assertTrue(budgets.takeAwaited(PEER, answer, nowMicros));
+        assertFalse(budgets.takeAwaited(PEER, answer, nowMicros));
+    }
+
+    @Test
+    void aSuspendedKeyWaitsATenthOfASecondForEachFrameAndASecondForEachTenKilobytes() {
+        SenderBudgets own = new SenderBudgets();
+        ClientId key = ClientId.AUTHORITY;
+        own.chargeSuspended(key, 1 << 20, 0);
+        long before = own.pauseMicros(key, 0);
+        own.chargeSuspended(key, 10_000, 0);
+        assertEquals(before + 1_100_000, own.pauseMicros(key, 0));
+    }
+}

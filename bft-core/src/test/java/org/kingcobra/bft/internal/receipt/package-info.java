@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.internal.receipt;
-
-import org.jspecify.annotations.NullMarked;

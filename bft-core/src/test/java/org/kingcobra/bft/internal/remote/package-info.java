@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.internal.remote;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.internal.replica;
-
-import org.jspecify.annotations.NullMarked;

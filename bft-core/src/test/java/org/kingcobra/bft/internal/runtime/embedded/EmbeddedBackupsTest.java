@@ -1,0 +1,339 @@
+package org.kingcobra.bft.internal.runtime.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.append;
+
+import com.google.common.collect.Lists;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.Resources;
+import com.google.common.primitives.Bytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.admin.Backups;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.archive.backup.BackupFile;
+import org.kingcobra.bft.internal.archive.backup.StoredGroup;
+import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.testing.FileTrees;
+import org.kingcobra.testing.ShareOfTries;
+
+class EmbeddedBackupsTest {
+    private static final Identity ALICE = Identities.wellKnown("alice");
+
+    private final Path folder;
+    private final Path file;
+
+    EmbeddedBackupsTest(@TempDir Path folder) {
+        this.folder = folder;
+        this.file = folder.resolve("backup");
+    }
+
+    private Backups.Backup backUp(int n, int lines) throws IOException, InterruptedException {
+        try (ReplicaGroup group = Replicas.embedded(n, Chronicle.MOUNT);
+                Client client = group.client(ALICE)) {
+            IntStream.range(0, lines).forEach(line -> append(client, "line " + line));
+            return Backups.take(group, file);
+        }
+    }
+
+    private Backups.Recovery recover(Mount... mounts) throws IOException {
+        return Backups.recover(file, 4, GroupOptions.in(folder.resolve("new")), mounts);
+    }
+
+    /** Changes the first byte of a text in the backup, and repairs the checksum. */
+    private void forge(String text) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[Bytes.indexOf(bytes, text.getBytes(StandardCharsets.UTF_8))] ^= 1;
+        int body = bytes.length - Digest.BYTES;
+        Digest.of(Arrays.copyOf(bytes, body)).bytes().copyTo(bytes, body);
+        Files.write(file, bytes);
+    }
+
+    @Test
+    @Tag("full")
+    void aGroupInMemoryGoesOnInAFolderOfAnotherSize() throws Exception {
+        Backups.Backup backup = backUp(1, 300);
+
+        Backups.Recovery recovery = recover(Chronicle.MOUNT);
+
+        assertEquals(
+                List.of(backup.sequence(), backup.group(), List.of()),
+                List.of(recovery.sequence(), recovery.oldGroup(), recovery.warnings()));
+        for (int start = 0; start < 2; start++) {
+            try (ReplicaGroup group = Replicas.embedded(4, GroupOptions.in(folder.resolve("new")), Chronicle.MOUNT);
+                    Client client = group.client(ALICE)) {
+                assertEquals(recovery.genesis(), group.genesis());
+                assertEquals(300 + start, append(client, "after the recovery"));
+            }
+        }
+    }
+
+    @Test
+    @Tag("scaled")
+    void aBackupWithAnyOneByteChangedOrCutShortIsRefused() throws Exception {
+        backUp(1, 2);
+        byte[] bytes = Files.readAllBytes(file);
+
+        for (int at = 0; at < bytes.length; at += 10 / ShareOfTries.of(10)) {
+            bytes[at] ^= 1;
+            Files.write(file, bytes);
+            assertThrows(IOException.class, () -> recover(Chronicle.MOUNT), "byte " + at);
+            bytes[at] ^= 1;
+        }
+        for (int length : new int[] {0, 10, bytes.length / 2, bytes.length - 1, bytes.length + 1}) {
+            Files.write(file, Arrays.copyOf(bytes, length));
+            assertThrows(IOException.class, () -> recover(Chronicle.MOUNT), length + " bytes");
+        }
+        assertFalse(Files.exists(folder.resolve("new")));
+    }
+
+    @Test
+    void aForgedPageIsRefusedAlthoughTheChecksumFits() throws Exception {
+        Path old = folder.resolve("old");
+        appendAndStop(old, "line 17", group -> {}); // A clean stop takes a checkpoint, so the line is in a page.
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), Chronicle.MOUNT)) {
+            Backups.take(group, file);
+        }
+        forge("line 17");
+
+        assertTrue(String.valueOf(assertThrows(IOException.class, () -> recover(Chronicle.MOUNT))
+                        .getMessage())
+                .contains("no quorum has signed the snapshot"));
+    }
+
+    @Test
+    void aRecoveryEndsBeforeAForgedBatchAlthoughTheChecksumFits() throws Exception {
+        backUp(1, 5);
+        forge("line 3");
+
+        StoredGroup.Restored state = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
+
+        assertEquals(
+                List.of("line 0", "line 1", "line 2"),
+                state.executor().service(Chronicle.class).lines());
+        assertTrue(state.warnings().toString().contains(file + " knows of batches up to"), state.warnings()::toString);
+    }
+
+    @Test
+    void backupsWithGapsCompleteEachOtherInAnyOrder() throws Exception {
+        backUp(1, 6);
+        StoredGroup.Restored real = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
+        List<Path> halves = List.of(folder.resolve("even"), folder.resolve("odd"));
+        for (Path half : halves) {
+            var decisions = Lists.reverse(real.contents().decisions()).stream()
+                    .filter(each -> each.certificate().sequence() % 2 == halves.indexOf(half))
+                    .toList();
+            BackupFile.write(half, real.group(), real, new BackupFile.Contents(Optional.empty(), decisions, List.of()));
+        }
+
+        StoredGroup.Restored both =
+                new StoredGroup(halves, Optional.empty(), Optional.empty()).restore(List.of(Chronicle.MOUNT));
+
+        assertEquals(real.executor().chainHead(), both.executor().chainHead());
+    }
+
+    /** Every release must recover this sample, so it is never renewed after the first one. */
+    @Test
+    void theKeptBackupOfVersionOneIsRecovered() throws Exception {
+        Files.write(file, Resources.toByteArray(Resources.getResource("golden/backup-1.bin")));
+        assertEquals(List.of(), recover(Chronicle.MOUNT).warnings());
+        try (ReplicaGroup group = Replicas.embedded(4, GroupOptions.in(folder.resolve("new")), Chronicle.MOUNT);
+                Client client = group.client(ALICE)) {
+            assertEquals(3, append(client, "after the recovery"));
+        }
+    }
+
+    @Test
+    void servicesThatAnswerDifferentlyGetAWarning() throws Exception {
+        Path old = folder.resolve("old");
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), answering("a"));
+                Client client = group.client(ALICE)) {
+            client.execute("first");
+            client.execute("second");
+            Backups.take(group, file);
+            group.crash(0); // A clean stop would leave nothing to replay.
+        }
+        for (Path from : List.of(file, old)) {
+            GroupOptions options = GroupOptions.in(folder.resolve(from.getFileName() + "-new"));
+            List<String> warnings =
+                    Backups.recover(from, 1, options, answering("b")).warnings();
+            assertTrue(
+                    warnings.stream().anyMatch(warning -> warning.contains("answered differently")),
+                    from + ": " + warnings);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aBackupWithANewerCheckpointCannotHideTheWarningOfAnOlderOne() throws Exception {
+        GroupOptions options = GroupOptions.in(folder.resolve("old"));
+        Path newer = folder.resolve("newer");
+        for (Path backup : List.of(file, newer)) { // The clean stop between them takes a checkpoint.
+            try (ReplicaGroup group = Replicas.embedded(1, options, answering("a"));
+                    Client client = group.client(ALICE)) {
+                client.execute("line");
+                Backups.take(group, backup);
+            }
+        }
+        StoredGroup.Restored real = new StoredGroup(newer).restore(List.of(answering("a")));
+        assertTrue(real.contents().snapshot().orElseThrow().sequence() >= new StoredGroup(file).sequence());
+        Path withoutHeads = folder.resolve("forged");
+        var contents = new BackupFile.Contents(
+                real.contents().snapshot(), real.contents().decisions(), List.of());
+        BackupFile.write(withoutHeads, real.group(), real, contents);
+
+        StoredGroup both = new StoredGroup(List.of(file, withoutHeads), Optional.empty(), Optional.empty());
+        assertEquals(Set.of(), both.restore(List.of(answering("a"))).warnings());
+        StoredGroup.Restored wrong = both.restore(List.of(answering("b")));
+        assertEquals(withoutHeads, wrong.source());
+        assertTrue(wrong.warnings().toString().contains("answered differently"), wrong.warnings()::toString);
+    }
+
+    /** A fixed release does not reach the newer checkpoint from the older one. It must lose neither that state nor the later batches. */
+    @Test
+    void aCutBackupWithANewerCheckpointDoesNotDisplaceALongerOne() throws Exception {
+        Path old = folder.resolve("old");
+        List<Mount> release = List.of(answering("a"));
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), answering("a"));
+                Client client = group.client(ALICE)) {
+            client.execute("before the checkpoint of a clean stop");
+        }
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), answering("a"));
+                Client client = group.client(ALICE)) {
+            client.execute("after it");
+            Backups.take(group, file);
+            group.crash(0);
+        }
+        StoredGroup.Restored real = new StoredGroup(file).restore(release);
+        Path cut = folder.resolve("cut");
+        BackupFile.write(
+                cut, real.group(), real, new BackupFile.Contents(real.contents().snapshot(), List.of(), List.of()));
+        deleteSnapshots(old);
+        StoredGroup.Restored longer = new StoredGroup(old).restore(release);
+        assertEquals(Optional.empty(), longer.contents().snapshot());
+
+        StoredGroup.Restored both =
+                new StoredGroup(List.of(cut, old), Optional.empty(), Optional.empty()).restore(List.of(answering("b")));
+
+        assertEquals(longer.executor().sequence(), both.executor().sequence());
+        assertEquals(
+                new StoredGroup(cut).sequence(),
+                both.contents().snapshot().orElseThrow().sequence());
+
+        // The heads in a backup of a running group may all be older than the checkpoint.
+        Path bare = folder.resolve("bare");
+        var batches =
+                new BackupFile.Contents(Optional.empty(), longer.contents().decisions(), List.of());
+        BackupFile.write(bare, longer.group(), longer, batches);
+        both = new StoredGroup(List.of(cut, bare), Optional.empty(), Optional.empty()).restore(release);
+        assertEquals(longer.executor().chainHead(), both.executor().chainHead());
+    }
+
+    @Test
+    void aForkStopsTheRecoveryWhichNamesBothSources() throws Exception {
+        Path first = folder.resolve("first");
+        Path second = folder.resolve("second");
+        appendAndStop(first, "before the fork", group -> group.crash(0));
+        FileTrees.copy(first, second);
+        appendAndStop(first, "before the checkpoint of a clean stop", group -> {});
+        appendAndStop(second, "before a different checkpoint", group -> {});
+        appendAndStop(second, "after it", group -> group.crash(0));
+        deleteSnapshots(second);
+        assertFork(first.resolve("replica-0"), second.resolve("replica-0"));
+
+        // A decision does not name its predecessor. Without the decisions of one branch, only the notes show the fork.
+        StoredGroup.Restored shorter = new StoredGroup(first).restoreCertified(List.of(Chronicle.MOUNT));
+        BackupFile.write(file, shorter.group(), shorter, shorter.contents());
+        StoredGroup.Restored both = new StoredGroup(List.of(file, second), Optional.empty(), Optional.empty())
+                .restore(List.of(Chronicle.MOUNT));
+        assertTrue(both.warnings().toString().contains("the history has forked"), both.warnings()::toString);
+    }
+
+    @Test
+    void twoStatesOfOneBatchStopTheRecovery() throws Exception {
+        Path first = folder.resolve("first");
+        appendAndStop(first, "before the fork", group -> group.crash(0));
+        FileTrees.copy(first, folder.resolve("second"));
+        for (String branch : List.of("first", "second")) {
+            appendAndStop(folder.resolve(branch), branch, group -> {});
+            StoredGroup.Restored state =
+                    new StoredGroup(folder.resolve(branch)).restoreCertified(List.of(Chronicle.MOUNT));
+            BackupFile.write(folder.resolve(branch + ".backup"), state.group(), state, state.contents());
+        }
+
+        assertFork(folder.resolve("first.backup"), folder.resolve("second.backup"));
+    }
+
+    private static void assertFork(Path one, Path other) {
+        Exception fork = assertThrows(
+                MalformedStateException.class,
+                () -> new StoredGroup(List.of(one, other), Optional.empty(), Optional.empty())
+                        .restore(List.of(Chronicle.MOUNT)));
+        assertTrue(
+                String.valueOf(fork.getMessage()).contains(one + " and " + other + " contradict each other"),
+                fork::toString);
+    }
+
+    private static void appendAndStop(Path data, String line, Consumer<ReplicaGroup> beforeStop) {
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(data), Chronicle.MOUNT);
+                Client client = group.client(ALICE)) {
+            append(client, line);
+            beforeStop.accept(group);
+        }
+    }
+
+    private static void deleteSnapshots(Path data) throws IOException {
+        for (Path each : MoreFiles.listFiles(data.resolve("replica-0"))) {
+            if (String.valueOf(each.getFileName()).startsWith("snapshot")) {
+                Files.delete(each);
+            }
+        }
+    }
+
+    private static Mount answering(String answer) {
+        return Mounts.of(1, "echo", space -> (command, context) -> Reply.done(answer));
+    }
+
+    @Test
+    void otherServicesAreRefused() throws Exception {
+        backUp(1, 2);
+
+        assertTrue(String.valueOf(assertThrows(
+                                IOException.class,
+                                () -> recover(Mounts.of(1, "other", space -> (command, context) -> Reply.DONE)))
+                        .getMessage())
+                .contains("chronicle"));
+    }
+
+    @Test
+    void noBackupReplacesAFile() throws Exception {
+        Files.writeString(file, "yesterday's");
+
+        assertThrows(IOException.class, () -> backUp(1, 1));
+        assertEquals("yesterday's", Files.readString(file));
+    }
+}

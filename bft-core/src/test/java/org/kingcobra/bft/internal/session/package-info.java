@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.internal.session;
-
-import org.jspecify.annotations.NullMarked;

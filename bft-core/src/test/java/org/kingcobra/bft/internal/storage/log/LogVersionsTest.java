@@ -1,0 +1,42 @@
+package org.kingcobra.bft.internal.storage.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.internal.wire.SegmentProto;
+
+class LogVersionsTest extends LogScene {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void aSegmentOfAnotherVersionIsRefusedAndNoFileChanges(int version) throws InvalidProtocolBufferException {
+        live();
+        syncAll();
+        String file = SegmentWriter.file(0);
+        Frame opening = Frame.at(storage.read(file), 0, Frame.OPENING).orElseThrow();
+        ByteString header = SegmentProto.parseFrom(opening.payload()).toBuilder()
+                .setFormat(version)
+                .build()
+                .toByteString();
+        storage.delete(file);
+        storage.append(
+                file,
+                Frame.of(opening.kind(), opening.position(), opening.previous(), header)
+                        .encode(Frame.OPENING));
+        Map<String, ByteString> before = Maps.toMap(storage.files(), storage::read);
+
+        String message = assertThrows(GroupStartException.class, this::open).toString();
+
+        assertTrue(
+                message.contains(file + " has format version " + version + ", and this replica reads only version 2"),
+                message);
+        assertEquals(before, Maps.toMap(storage.files(), storage::read));
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.bft.internal.storage.transfer;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package org.kingcobra.bft.state;
-
-import org.jspecify.annotations.NullMarked;
