@@ -64,26 +64,34 @@ class ArchitectureTest {
     private static final String LIBRARIES = "bft.. http.. sim.. advice.. bench.load.. " + SERVICES;
 
     /** The code of bft-core that must give equal effects for equal input, on every replica. */
-    private static final String REPLICATED_CORE = "bft bft.model bft.state bft.schema bft.service bft.time "
-            + "bft.idempotency bft.verify bft.membership bft.internal.execution bft.internal.message bft.internal.order "
-            + "bft.internal.governance bft.internal.session bft.internal.envelope bft.internal.receipt "
-            + "bft.internal.pool bft.internal.transfer bft.internal.log bft.internal.store bft.internal.untyped";
+    private static final String REPLICATED_CORE = "bft bft.model bft.status bft.schema bft.service bft.time "
+            + "bft.idempotency bft.verify bft.membership bft.authority bft.internal.codec bft.internal.message "
+            + "bft.internal.order bft.internal.pool bft.internal.storage.. bft.internal.execution "
+            + "bft.internal.execution.governance bft.internal.execution.session bft.internal.execution.envelope "
+            + "bft.internal.execution.receipt bft.internal.execution.untyped";
+
+    /** The layers of {@code bft.internal}, from the bottom. The protocol's module lies below them all. */
+    private static final List<String> LAYERS = List.of("util", "storage", "execution", "node", "archive", "runtime");
 
     /** The code without threads, clocks, randomness, files or sockets. */
     private static final DescribedPredicate<JavaClass> PURE = in(REPLICATED_CORE
-                    + " bft.crypto bft.internal.client bft.internal.replica sim.. advice.. demo.. workload.. planted.. "
+                    + " bft.crypto bft.internal.node.. sim.. advice.. demo.. workload.. planted.. "
                     + "picture.. " + SERVICES)
-            .and(not(in("sim.junit.. sim.live.. bft.internal.wire mac.wire market.typed court.client")))
+            .and(not(in("sim.junit.. sim.live.. mac.wire market.typed court.client")))
             .or(called("ChainPoint BatchRange BatchRangeIndex HistoryGapRepair SignedHead"));
 
     /** The files under the pure log, and the thread that writes them. */
     private static final String REAL_FILES =
             "FileStorage FileDescriptors ReplicaFolder ReadOnlyStorage QuarantineFolder FileReaders";
 
-    /** The packages that each package of bft-core may use beside {@code model}, {@code text} and {@code util}, by the last part of their names. */
+    /** The packages that each package of bft-core may use beside {@code model} and the helpers, by the last part of their names. */
     private static final String CORE_LAYERS = """
             util:
             text:
+            bytes:
+            codec:
+            authority: membership wire
+            status:
             wire:
             model:
             crypto:
@@ -236,7 +244,7 @@ class ArchitectureTest {
     @Test
     void nothingUsesJavaSerialization() {
         classes()
-                .that(in("bft.. " + SERVICES).and(not(in("bft.internal.wire mac.wire bft.internal.bftsmart"))))
+                .that(in("bft.. " + SERVICES).and(not(in("bft..wire mac.wire bft.internal.bftsmart"))))
                 .and()
                 .areNotEnums()
                 .and()
@@ -288,13 +296,22 @@ class ArchitectureTest {
     }
 
     @Test
+    void eachLayerOfTheCoreUsesOnlyThoseBelowIt() {
+        for (int lower = 0; lower < LAYERS.size(); lower++) {
+            for (String higher : LAYERS.subList(lower + 1, LAYERS.size())) {
+                forbid(in("bft.internal." + LAYERS.get(lower) + ".."), in("bft.internal." + higher + ".."));
+            }
+        }
+    }
+
+    @Test
     void eachPackageOfTheCoreUsesOnlyThoseBelowIt() {
         Map<String, String> layers =
                 Splitter.on('\n').omitEmptyStrings().withKeyValueSeparator(':').split(CORE_LAYERS);
         Set<String> forbidden = new TreeSet<>();
         for (JavaClass type : all.that(in("bft.."))) {
             String from = lastPart(type);
-            String allowed = layers.containsKey(from) ? "model util text " + from + layers.get(from) : "";
+            String allowed = layers.containsKey(from) ? "model util text bytes codec " + from + layers.get(from) : "";
             type.getDirectDependenciesFromSelf().stream()
                     .map(dependency -> dependency.getTargetClass().getBaseComponentType())
                     .filter(in("bft.."))
@@ -321,10 +338,7 @@ class ArchitectureTest {
     /** So the typed API is shown to suffice for real services. */
     @Test
     void theStandardServicesUseOnlyWhatAUsersServiceCanUse() {
-        DescribedPredicate<JavaClass> lowLevel = in("bft.internal.. bft.state")
-                .or(called("Service Context NamedRequest RequestedOperation"))
-                .and(not(called("MalformedStateException")));
-        forbid(in(SERVICES), lowLevel);
+        forbid(in(SERVICES), in("bft.internal.."));
         noClasses()
                 .that(in(SERVICES))
                 .should()
@@ -344,7 +358,7 @@ class ArchitectureTest {
     @CsvSource(delimiter = '|', textBlock = """
             bftsmart..                          | bft.internal.bftsmart bench.peer
             org.kingcobra.bft.internal.bftsmart | bft.internal.bftsmart bench.peer
-            io.netty..                          | bft.internal.net bft.internal.bftsmart http.. cli.. bench..
+            io.netty..                          | bft.internal.runtime.net bft.internal.bftsmart http.. cli.. bench..
             site.ycsb..                         | bench.ycsb bench.compare
             io.micrometer..                     | bft.metrics http.. cli.. bench.compare
             picocli..                           | cli.. tools
@@ -434,7 +448,7 @@ class ArchitectureTest {
                 .and()
                 .areDeclaredInClassesThat(
                         in(
-                                "bft bft.schema bft.service bft.testing bft.time bft.idempotency bft.verify bft.membership bft.admin"))
+                                "bft bft.schema bft.service bft.testing bft.time bft.idempotency bft.verify bft.membership bft.admin bft.status bft.events"))
                 .should(ArchCondition.from(describe(
                         "name an internal type",
                         (JavaMember unit) ->

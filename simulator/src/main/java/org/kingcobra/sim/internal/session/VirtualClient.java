@@ -27,7 +27,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.sim.internal.session.Actor.EventOracle;
-import org.kingcobra.sim.workload.ListenerCheck;
 
 /**
  * A {@link Client} in virtual time, for client classes that are simulated as they are shipped. A submitted operation

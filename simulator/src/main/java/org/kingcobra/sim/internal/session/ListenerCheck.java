@@ -1,4 +1,4 @@
-package org.kingcobra.sim.workload;
+package org.kingcobra.sim.internal.session;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
