@@ -1,7 +1,7 @@
 package org.kingcobra.court;
 
-import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;

@@ -10,10 +10,10 @@ import org.kingcobra.advice.ReportingTree;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.market.RequestId;
 
 /**

@@ -5,11 +5,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.advice.Qos;
-import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.Requester;
-import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
+import org.kingcobra.bft.model.Standing;
+import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.market.TypeId;
 
 /**

@@ -2,9 +2,9 @@ package org.kingcobra.court;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceIndex;

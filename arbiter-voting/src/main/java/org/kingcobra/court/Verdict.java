@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.market.RequestId;
 
 /**

@@ -1,8 +1,8 @@
 package org.kingcobra.market;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.service.Invocation;
 
 /** The events that the market publishes. An event whose subject is a client is private to that client and its party. */

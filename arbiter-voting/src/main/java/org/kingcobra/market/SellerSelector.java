@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.model.Standing;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceIndex;
@@ -133,7 +133,9 @@ final class SellerSelector {
 
     /** A key that the group no longer serves can neither reply nor withdraw its offers. */
     boolean maySell(ClientId provider, Invocation call) {
-        return call.standing(provider) == Standing.GOOD && !call.isRevoked(provider) && !call.isPartySuspended(provider);
+        return call.standing(provider) == Standing.GOOD
+                && !call.isRevoked(provider)
+                && !call.isPartySuspended(provider);
     }
 
     static boolean isCovered(ServiceOffer offer, ClientId buyer, Invocation call) {

@@ -10,11 +10,11 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
-import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
@@ -55,7 +55,8 @@ final class PartyMarket {
                 Services.mount("probe", service -> {
                     declareAccuse(service);
                     declareConvict(service);
-                    return new Probe(Services.unwrap(service, StateSpace.class).journal().storage());
+                    return new Probe(
+                            Services.unwrap(service, StateSpace.class).journal().storage());
                 }));
         storage = harness.service(Probe.class).storage;
         storage.limitTo(STORAGE_BYTES);

@@ -2,8 +2,8 @@ package org.kingcobra.bft;
 
 import java.time.Duration;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.GroupStatus;
 
 /**
  * Static methods that connect to a group over the network. They require {@code io.netty:netty-handler} 4.1 or 4.2 on

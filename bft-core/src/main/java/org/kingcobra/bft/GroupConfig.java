@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.model.Address;
-import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.GroupStatus;
 
 /**
  * The description of a networked group, as stored in {@code group.yaml}. Replicas and clients use it to locate and

@@ -2,20 +2,11 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.internal.util.ServiceAdapter;
-import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.internal.storage.state.Journal;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /**
  * The registration of a service in a group: its factory, name, numeric tag and supported versions. Each replica uses
@@ -145,6 +136,12 @@ public record Mount(
     public static Mount of(Supplier<? extends StateMachine> factory) {
         Factory machines = new StateMachineFactory(factory);
         return new Mount(
-                STATE_MACHINE_TAG, "state-machine", machines, ByteString.EMPTY, FIRST_VERSION, FIRST_VERSION, List.of());
+                STATE_MACHINE_TAG,
+                "state-machine",
+                machines,
+                ByteString.EMPTY,
+                FIRST_VERSION,
+                FIRST_VERSION,
+                List.of());
     }
 }

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.OperationId;
 
 /**
  * A command that consensus has ordered, as passed to {@link StateMachine#apply}. The library has already verified the

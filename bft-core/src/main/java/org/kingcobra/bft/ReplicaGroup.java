@@ -5,14 +5,13 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apiguardian.api.API;
-import org.kingcobra.bft.status.ReplicaMetrics;
-import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.ServiceStatus;
 
 /**
  * A group of replicas that runs inside this JVM, as returned by {@code Replicas.embedded}. Use it to create clients, to

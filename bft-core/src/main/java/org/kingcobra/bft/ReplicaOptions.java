@@ -10,9 +10,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.internal.util.CopyOnWrite;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Identity;
 
 /**

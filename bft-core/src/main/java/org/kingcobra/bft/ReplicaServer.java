@@ -6,7 +6,6 @@ import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.status.Split;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 
 /**
  * A handle to one running replica of a networked group, as returned by {@link Replicas#join}. Use it to monitor and

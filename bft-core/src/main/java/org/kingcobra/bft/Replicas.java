@@ -7,8 +7,8 @@ import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Address;
-import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.GroupStatus;
 
 /**
  * Static methods that start replicas. Use {@code embedded} to run a whole group inside this JVM, and {@code join} to

@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: c0d2eda5683e4eff30bbf4884b781154892ad460c672838b683c10f1a73d2975
+group: ad013eadd31e64ccbf4c9c7118952e83bcf79b86a115a5e48480c4fc9b93903d
 replicas:
-  0: localhost:16501
+  0: localhost:18001
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 0108c2c41b584d89b011fa1db103c6277a43aae3ce2306d36880d104de203e9d
-  authority: 6598556e7d99d346e24a9fd601177480d7fe3996f50d3598564030a4e52b0bae
+  nonce: 35102b06a42f0cb91466a89faa43f6947a43aae3ce2306d36880d104de203e9d
+  authority: e76decaf55343c65be01939a1bc98c283972ad638f3f67899584025f43ae27a7
   keys:
-    0: cc6e11040cc2fb6237b05f04b239992ccb570313c5af168b7c6539c94b03e641
+    0: cc52e8dee71d91d9727d20d8f3a3280542a7cb40a223640899d032f31e15a0de
   parties: acme
   operators: acme
 rules:

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.kingcobra.bft.model.Decoded;
-import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /** Decodes payment slips, joint transactions and proofs, which clients also exchange directly in serialized form. */
 final class Encodings {

@@ -254,9 +254,7 @@ final class EscrowBook {
 
     /** This uses the present, so a late timer of another service cannot race with the ledger's own timer. */
     private boolean hasExpired(Escrow escrow, Invocation call) {
-        return escrow.deadline
-                .filter(due -> !due.end.isAfter(hops.now(call)))
-                .isPresent();
+        return escrow.deadline.filter(due -> !due.end.isAfter(hops.now(call))).isPresent();
     }
 
     private static void requireClient(

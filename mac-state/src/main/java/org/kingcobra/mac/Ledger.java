@@ -5,10 +5,10 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * Adds the ledger to a group. The ledger records the coins, their holders and their history, and each coin always has

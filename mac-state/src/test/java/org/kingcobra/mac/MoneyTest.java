@@ -23,12 +23,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.internal.execution.untyped.Context;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.execution.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Services;
@@ -188,8 +188,9 @@ class MoneyTest {
             ByteString payload = NamedRequest.payloadOf(command);
             cast.done(
                     BOB,
-                    cast.script(call -> assertTrue(
-                            Services.unwrap(call, Context.class).forward(NamedRequest.TAG, payload).is(LedgerStatus.ONLY_FOR_SERVICES))));
+                    cast.script(call -> assertTrue(Services.unwrap(call, Context.class)
+                            .forward(NamedRequest.TAG, payload)
+                            .is(LedgerStatus.ONLY_FOR_SERVICES))));
         }
         cast.refusedViaShop(LedgerStatus.NOT_GRANTED, BOB, new HoldFor(ALICE.id(), hold));
     }

@@ -171,7 +171,8 @@ final class CaseTurnRunner {
     /** Takes turns until the subscription is closed. An event starts a step, and the timer repeats one that may have left a turn. */
     Client.Subscription start(Executor retryTimer) {
         Background steps = new Background(retryTimer);
-        Client.Subscription events = client.on(TurnDue.class, CourtCommands.subject(client.id()), due -> steps.wakeUp());
+        Client.Subscription events =
+                client.on(TurnDue.class, CourtCommands.subject(client.id()), due -> steps.wakeUp());
         events.onFailure(failure -> {
             if (failure instanceof ClientException) {
                 steps.isStopped = true;

@@ -237,8 +237,9 @@ public final class Litigant {
      */
     public CompletableFuture<Answer<Verdict>> untilVerdict(long caseNumber) {
         return client.submit(new LookUpCase(caseNumber))
-                .thenCompose(found ->
-                        found.value().map(this::awaitVerdict).orElseGet(() -> client.submit(new LookUpVerdict(caseNumber))));
+                .thenCompose(found -> found.value()
+                        .map(this::awaitVerdict)
+                        .orElseGet(() -> client.submit(new LookUpVerdict(caseNumber))));
     }
 
     private CompletableFuture<Answer<Verdict>> awaitVerdict(CourtCase open) {

@@ -11,8 +11,8 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.market.MarketClient;
 import org.kingcobra.market.MarketCommands.DefineType;
 import org.kingcobra.market.MarketStatus;
@@ -29,7 +29,6 @@ import org.kingcobra.market.TypeTerms;
 final class Buyer {
     private final MarketClient market;
 
-
     /** A random node keeps apart the message ids of several programs with one key. */
     private final int node = new SecureRandom().nextInt();
 
@@ -37,7 +36,6 @@ final class Buyer {
 
     Buyer(Client client) {
         market = new MarketClient(client);
-
     }
 
     <G> CompletableFuture<Answer<TypedMarket.Purchase<G>>> buy(

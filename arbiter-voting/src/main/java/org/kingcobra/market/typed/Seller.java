@@ -95,7 +95,8 @@ final class Seller {
         }
         var unused = CompletableFuture.completedFuture(new ListOpenRequests(type.type(), market.id()))
                 .thenCompose(query -> market.client().submit(query))
-                .thenCompose(open -> handleAll(open.orThrow()).thenApply(done -> open.orThrow().size()))
+                .thenCompose(open -> handleAll(open.orThrow())
+                        .thenApply(done -> open.orThrow().size()))
                 .whenComplete((listed, failure) -> {
                     if (failure != null) {
                         LOG.warn("The seller could not list its orders, and will try again: {}", failure.toString());

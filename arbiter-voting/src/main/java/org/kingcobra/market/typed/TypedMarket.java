@@ -163,8 +163,8 @@ public final class TypedMarket {
         long micros = TimeUnit.MICROSECONDS.convert(timeFrame);
         return client.submit(new RegisterOffer(
                         type.type(), type.name(), price, micros, type.schema(), warrantyPercent, lossMax))
-                .thenApply(offered -> offered.map(done ->
-                        defended(new Seller(new MarketClient(client), type, handler, retryTimer).start(), type, policy)));
+                .thenApply(offered -> offered.map(done -> defended(
+                        new Seller(new MarketClient(client), type, handler, retryTimer).start(), type, policy)));
     }
 
     private Client.Subscription defended(Client.Subscription selling, DefineType type, Litigant.Policy policy) {

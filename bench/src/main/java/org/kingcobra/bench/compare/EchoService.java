@@ -7,12 +7,12 @@ import java.util.List;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Service;
 
 /** Returns each command unchanged, and has no state. */
 public final class EchoService implements Service {

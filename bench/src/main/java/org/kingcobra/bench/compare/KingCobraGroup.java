@@ -1,7 +1,5 @@
 package org.kingcobra.bench.compare;
 
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
-
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -22,11 +20,11 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.status.ReplicaMetrics;
-import org.kingcobra.bft.status.ReplicaMetrics.Count;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.runtime.embedded.GroupLauncher;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.ReplicaMetrics.Count;
 
 /** A group of this or another build of the library, with the options that a user gets by default. */
 final class KingCobraGroup implements MeasuredGroup {

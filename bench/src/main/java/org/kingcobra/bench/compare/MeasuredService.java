@@ -1,7 +1,5 @@
 package org.kingcobra.bench.compare;
 
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
-
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Function;
@@ -31,11 +29,10 @@ public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> ope
     private static MeasuredService table() {
         return new MeasuredService(
                 List.of(Mount.of(TableMachine::new)),
-                client ->
-                        ValueTable.putting(value -> client.execute(ByteString.copyFrom(value))
-                                .orThrow()
-                                .result()
-                                .toByteArray()));
+                client -> ValueTable.putting(value -> client.execute(ByteString.copyFrom(value))
+                        .orThrow()
+                        .result()
+                        .toByteArray()));
     }
 
     private static final class TableMachine implements StateMachine {

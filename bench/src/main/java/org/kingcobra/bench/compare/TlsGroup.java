@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.LoopbackPorts;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.ReplicaMetrics;
 
 /** Replicas in this JVM that reach each other and their clients only over loopback TLS. */
 public final class TlsGroup implements KingCobraGroup.Hosting {

@@ -12,8 +12,8 @@ import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 
 /** Operations with distinct random numbers. The group sums them up, so one that is lost or done twice changes the sum. */
@@ -71,8 +71,11 @@ public final class NumberedLoad implements Pipeline.Target {
 
     /** The total according to the group's state. */
     public Total executed() {
-        ByteBuffer total =
-                untyped(clients.get(0)).execute(TAG, ByteString.EMPTY).orThrow().result().asReadOnlyByteBuffer();
+        ByteBuffer total = untyped(clients.get(0))
+                .execute(TAG, ByteString.EMPTY)
+                .orThrow()
+                .result()
+                .asReadOnlyByteBuffer();
         return new Total(total.getLong(), total.getLong());
     }
 }

@@ -23,15 +23,15 @@ import java.util.stream.Stream;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.peer.LoopbackPorts;
 import org.kingcobra.bench.peer.TemporaryFolder;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.GroupStatus;
 
 /** Four processes of {@code kingcobra replica} on loopback, with TLS. Signals need a POSIX shell. */
 public final class ProcessGroup implements AutoCloseable {

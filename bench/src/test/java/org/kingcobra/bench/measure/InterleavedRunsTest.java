@@ -62,7 +62,8 @@ class InterleavedRunsTest {
         assertEquals(List.of("b: no answer"), failures);
         assertEquals(List.of("a", "c"), rows.stream().map(BenchRow::name).toList());
         assertEquals(3, rows.get(1).windows().size());
-        assertEquals(List.of(new PeerRatio("a", new Spread(4, 4, 4))), rows.get(1).ratios());
+        assertEquals(
+                List.of(new PeerRatio("a", new Spread(4, 4, 4))), rows.get(1).ratios());
     }
 
     @Test

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.execution.typed.MountChecks;
@@ -159,7 +159,8 @@ final class EmbeddedConfiguration {
         int replicas = Optional.ofNullable(properties.embedded().replicas()).orElse(parties == 0 ? 4 : parties);
         ReplicaGroup group =
                 SetupException.checked("the Mount beans and the properties under kingcobra.embedded", () -> {
-                    MountChecks.checkSettings(List.of(mounts), properties.embedded().settings());
+                    MountChecks.checkSettings(
+                            List.of(mounts), properties.embedded().settings());
                     return Replicas.embedded(replicas, options, mounts);
                 });
         options.folder()

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoQuorumReplyException;
+import org.kingcobra.bft.admin.Describe;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -64,7 +64,8 @@ public record Describe(int page) implements Query<Describe.Page> {
             bytes = bytes.concat(page.bytes());
             if (page.bytes().size() < PAGE_BYTES) {
                 if (Digest.of(bytes).equals(page.whole())) {
-                    return Answer.of(Reply.done(bytes), RecordCodec.of(ApiSchema.class)).orThrow();
+                    return Answer.of(Reply.done(bytes), RecordCodec.of(ApiSchema.class))
+                            .orThrow();
                 }
                 bytes = ByteString.EMPTY; // The group has switched a version between two pages.
                 failures++;

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.authority.AuthorityCommands;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 
 /**

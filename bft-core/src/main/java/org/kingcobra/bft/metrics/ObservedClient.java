@@ -19,21 +19,21 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.NoReceiptException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.status.RequestOutcome;
+import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
+import org.kingcobra.bft.internal.execution.typed.Explain;
+import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.internal.runtime.observe.InterceptingClient;
 import org.kingcobra.bft.internal.runtime.observe.RequestLabels;
 import org.kingcobra.bft.internal.runtime.observe.RequestLabels.ClaimedName;
-import org.kingcobra.bft.internal.execution.typed.Explain;
-import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
+import org.kingcobra.bft.status.RequestOutcome;
 
 /** See {@link ClientObservations}. */
 final class ObservedClient extends InterceptingClient {

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.status.ReplicaMetrics;
@@ -30,7 +31,6 @@ import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.status.ReplicaMetrics.Phase;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestRecorder;
-import org.kingcobra.bft.model.Usage;
 
 /**
  * Binds a replica to Micrometer: {@code new ReplicaMeters(server.metrics()).bindTo(registry)}. The application supplies

@@ -17,10 +17,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.Shape.Case;
 import org.kingcobra.bft.schema.Shape.Field;
 import org.kingcobra.bft.schema.Shape.Generated;
@@ -28,9 +30,6 @@ import org.kingcobra.bft.schema.Shape.ListOf;
 import org.kingcobra.bft.schema.Shape.OptionalOf;
 import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.storage.state.WorkMeter;
 
 /**
  * Encodes the values of one Java type as a Protocol Buffers message. Each value has exactly one canonical encoding.

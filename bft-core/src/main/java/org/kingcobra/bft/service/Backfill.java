@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.store.SortKey;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 
 /**
  * Writes the old entries of one map again, once a version with a migration or a new index is active. It passes over the

@@ -13,15 +13,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.service.LeasedMap.Terms;
-import org.kingcobra.bft.internal.storage.state.Accounts;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.internal.storage.state.Accounts;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.service.LeasedMap.Terms;
 
 /**
  * The owners and the times of use of the entries of a {@link LeasedMap}, which states the rules.
@@ -155,8 +155,8 @@ final class Leases<K extends Comparable<K>> {
             work.spend((long) SCAN_STEPS * (owned.size() + leases.size()));
             owned.view().forEach((key, places) -> held.merge(accounts.of(key), places, Long::sum));
         }
-        ToLongFunction<ClientId> excess =
-                key -> held.getOrDefault(accounts.of(key), 0L) - accounts.equalPart(accounts.of(key), terms.places() / 2);
+        ToLongFunction<ClientId> excess = key ->
+                held.getOrDefault(accounts.of(key), 0L) - accounts.equalPart(accounts.of(key), terms.places() / 2);
         if (excess.applyAsLong(owner) < 0) {
             return leases.view().entrySet().stream()
                     .map(each ->

@@ -14,15 +14,15 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.execution.typed.KeyCodec;
+import org.kingcobra.bft.internal.execution.typed.StorageQuota;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.internal.storage.store.KeyBounds;
 import org.kingcobra.bft.internal.storage.store.RunMap;
 import org.kingcobra.bft.internal.storage.store.SortKey;
 import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.internal.execution.typed.KeyCodec;
-import org.kingcobra.bft.internal.execution.typed.StorageQuota;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.internal.storage.state.WorkMeter;
 
 /**
  * A secondary index, which finds the entries of a {@link ServiceMap} by an attribute of their values. Declare it with

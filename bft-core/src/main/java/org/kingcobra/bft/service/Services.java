@@ -8,20 +8,19 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.execution.typed.ConfiguredFactory;
 import org.kingcobra.bft.internal.execution.typed.Dispatcher;
 import org.kingcobra.bft.internal.execution.typed.MountChecks;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.internal.storage.state.Journal;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /**
  * Static methods that prepare typed services for a group, and inspect them. To run a service, wrap its constructor in a
@@ -148,9 +147,7 @@ public final class Services {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public static List<Declaration> declarations(Mount mount) {
-        return Mounts.instantiate(mount) instanceof TypedService typed
-                ? typed.declarations()
-                : List.of();
+        return Mounts.instantiate(mount) instanceof TypedService typed ? typed.declarations() : List.of();
     }
 
     /**

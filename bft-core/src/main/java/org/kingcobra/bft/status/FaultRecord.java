@@ -1,13 +1,10 @@
 package org.kingcobra.bft.status;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * The group's replicated record of its replicas and their convictions (docs/how-to/catch-a-faulty-node.md). Replicas and

@@ -3,8 +3,8 @@ package org.kingcobra.bft.status;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.membership.ReplicaKey;
+import org.kingcobra.bft.model.OperationId;
 
 /**
  * A replica has sent something that no correct replica sends. It is {@linkplain #isProof() proved}, or only a suspicion.

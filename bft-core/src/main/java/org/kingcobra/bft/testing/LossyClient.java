@@ -21,19 +21,17 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Receipt;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.events.EventFeed;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.UserRequest;
-import org.kingcobra.bft.internal.runtime.UserClient;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
+import org.kingcobra.bft.internal.runtime.UserClient;
 import org.kingcobra.bft.internal.util.CallFuture;
 import org.kingcobra.bft.internal.util.VirtualTime;
 import org.kingcobra.bft.model.ClientId;
@@ -41,6 +39,8 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /**
  * One client instance of an {@link UnreliableNetwork}.

@@ -7,15 +7,15 @@ import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.List;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.status.Conviction;
-import org.kingcobra.bft.status.FaultRecord;
-import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.receipt.Cbor;
-import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.Conviction;
+import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /**
  * The one file format of receipts and of proofs against replicas, which {@code kingcobra verify} reads. docs/reference/formats.md
@@ -106,7 +106,8 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
         boolean isInherited =
                 chain.lastWith(conviction.key()).isEmpty(); // Its evidence names the group before a recovery.
         if (isInherited || conviction.offence() == ReplicaFault.Kind.CONTRADICTS_ITS_BATCH) {
-            return untyped(client).readReceipt(AuthorityCommands.TAG, AuthorityCommands.faultRecord())
+            return untyped(client)
+                    .readReceipt(AuthorityCommands.TAG, AuthorityCommands.faultRecord())
                     .file();
         }
         ByteString evidence = client.evidenceOf(conviction);

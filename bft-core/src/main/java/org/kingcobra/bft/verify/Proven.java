@@ -3,18 +3,17 @@ package org.kingcobra.bft.verify;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.status.FaultRecord;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.authority.AuthorityCommands;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** The statement of a {@link ProofFile} that has passed all checks. */
 public sealed interface Proven {

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
@@ -25,6 +24,7 @@ import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
@@ -117,7 +117,8 @@ final class AttackedGroup extends LoopbackGroup {
     }
 
     void work(String line) {
-        assertEquals(Reply.done("" + acknowledged.size()), untyped(client).execute(Chronicle.TAG, Chronicle.line(line)));
+        assertEquals(
+                Reply.done("" + acknowledged.size()), untyped(client).execute(Chronicle.TAG, Chronicle.line(line)));
         acknowledged.add(line);
     }
 

@@ -17,7 +17,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -29,6 +28,7 @@ import org.kingcobra.bft.internal.runtime.net.TransportHandler;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkHello;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.testing.FreeAddresses;
 

@@ -28,12 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.Clients;
-import org.kingcobra.bft.admin.Consortium;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.admin.PartyCard;
 import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.admin.Consortium;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.admin.PartyCard;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
@@ -139,7 +139,8 @@ class PartySharesIT {
         Intruder ownKey = connect(Identities.wellKnown("delta"));
         await().atMost(LoopbackGroup.WAIT).until(() -> answered(ownKey, 1) == 0);
         await().atMost(LoopbackGroup.WAIT)
-                .until(() -> untyped(running).submitRead(1, ByteString.EMPTY)
+                .until(() -> untyped(running)
+                        .submitRead(1, ByteString.EMPTY)
                         .handle((reply, failure) -> failure != null)
                         .completeOnTimeout(false, 1, TimeUnit.SECONDS)
                         .join());

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.attack.LinkProxy.LinkFault;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -53,9 +53,9 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.runtime.net.TlsCredential;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
-import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** Attacks on one group over TLS (docs/reference/attacks.md). After each, all four replicas must hold the honest history. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -16,10 +16,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.events.Diary.Change;
 import org.kingcobra.bft.events.Diary.EraseLater;
 import org.kingcobra.bft.events.Diary.Erased;
@@ -28,6 +27,7 @@ import org.kingcobra.bft.events.Diary.WriteAbout;
 import org.kingcobra.bft.events.Diary.Written;
 import org.kingcobra.bft.events.PositionLostException.Reason;
 import org.kingcobra.bft.internal.execution.typed.ReadEvents;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -255,8 +255,8 @@ class EventFollowerTest {
 
         ByteString first = RecordCodec.of(ReadEvents.class)
                 .encode(new ReadEvents(ReadEvents.Start.OLDEST, ReadEvents.Position.START, List.of("Written")));
-        ByteString answer = untyped(client()).read(
-                        NamedRequest.TAG, new NamedRequest(ReadEvents.nameFor(Diary.NAME), first).encode())
+        ByteString answer = untyped(client())
+                .read(NamedRequest.TAG, new NamedRequest(ReadEvents.nameFor(Diary.NAME), first).encode())
                 .orThrow()
                 .result();
         assertTrue(answer.size() <= 16 << 10, () -> answer.size() + " bytes");

@@ -23,19 +23,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.idempotency.IdempotencyService.Withdraw;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class IdempotencyServiceTest {

@@ -25,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
@@ -33,11 +32,12 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.execution.typed.QueueHead;
+import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Chains of timers and backlogs, in a harness and in a group. */

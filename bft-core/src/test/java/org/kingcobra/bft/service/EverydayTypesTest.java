@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
-import org.kingcobra.bft.internal.util.text.Currencies;
-import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
+import org.kingcobra.bft.internal.util.text.Currencies;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class EverydayTypesTest {
@@ -142,7 +142,8 @@ class EverydayTypesTest {
         WorkMeter work = new WorkMeter();
         ByteString duplicates = RecordCodec.of(AsList.class).encode(new AsList(Collections.nCopies(1_024, 1L)));
         assertThrows(
-                MalformedStateException.class, () -> RecordCodec.of(AsSet.class).decodeRequest(duplicates, 1, work::count));
+                MalformedStateException.class,
+                () -> RecordCodec.of(AsSet.class).decodeRequest(duplicates, 1, work::count));
         assertEquals(5 * 1_024, Long.MAX_VALUE - work.stepsLeft());
     }
 

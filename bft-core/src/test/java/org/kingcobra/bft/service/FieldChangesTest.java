@@ -14,13 +14,13 @@ import org.junit.jupiter.api.function.Executable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Renamed;
 import org.kingcobra.bft.schema.Widened;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 @SuppressWarnings("SameNameButDifferent") // Each release has its own records, under the same names.

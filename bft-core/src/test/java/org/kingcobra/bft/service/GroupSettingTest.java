@@ -12,11 +12,11 @@ import org.junit.jupiter.api.function.Executable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class GroupSettingTest {
@@ -48,7 +48,8 @@ class GroupSettingTest {
     }
 
     private static Reply change(ServiceHarness group, String client, String name, String value) {
-        return untyped(group.client(client)).execute(NamedRequest.TAG, new ChangeSetting(name, value).requestTo("shop"));
+        return untyped(group.client(client))
+                .execute(NamedRequest.TAG, new ChangeSetting(name, value).requestTo("shop"));
     }
 
     @Test

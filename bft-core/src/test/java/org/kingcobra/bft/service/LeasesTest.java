@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.service.LeasedMap.Terms;
 import org.kingcobra.bft.service.Leases.Admission;
 import org.kingcobra.bft.service.Leases.Outcome;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.Journal;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 class LeasesTest {
     private static final ClientId ALICE = client(1);

@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.internal.storage.store.Compaction;
-import org.kingcobra.bft.internal.storage.store.RunMap;
-import org.kingcobra.bft.internal.storage.store.SortKey;
 import org.kingcobra.bft.internal.execution.typed.KeyCodec;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.model.Usage;
-import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
+import org.kingcobra.bft.internal.storage.store.Compaction;
+import org.kingcobra.bft.internal.storage.store.RunMap;
+import org.kingcobra.bft.internal.storage.store.SortKey;
+import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Since;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** The limits that bound the heap and the work of maps on disk. */

@@ -17,9 +17,9 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.testing.ServiceHarness;
 
@@ -228,7 +228,8 @@ class TypedServiceTest {
         assertTrue(assertThrows(IllegalStateException.class, () -> alice.call(new Sneak()))
                 .toString()
                 .contains("balances"));
-        assertTrue(untyped(alice).read(NamedRequest.TAG, NamedRequest.payloadOf(new Credit("bob", 1)))
+        assertTrue(untyped(alice)
+                .read(NamedRequest.TAG, NamedRequest.payloadOf(new Credit("bob", 1)))
                 .is(CoreStatus.NOT_READABLE));
     }
 

@@ -24,8 +24,8 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.node.client.Replies;
 
 /** Runs docs/examples/receipts/count-signers.mjs, which checks receipts with {@code @transmute/cose} and none of our code. */
 @EnabledIfSystemProperty(
@@ -57,7 +57,12 @@ class CoseToolsIT {
                         GroupOptions.DEFAULT.withGenesis(Replies.GENESIS.nonce(), Replies.REPLICAS),
                         Chronicle.MOUNT);
                 Client client = group.client(SampleReceipts.ALICE)) {
-            add("real", untyped(client).receipt(Chronicle.TAG, Chronicle.line("first")).file(), "3 of 4 replicas signed: valid");
+            add(
+                    "real",
+                    untyped(client)
+                            .receipt(Chronicle.TAG, Chronicle.line("first"))
+                            .file(),
+                    "3 of 4 replicas signed: valid");
         }
         addForgeries();
 

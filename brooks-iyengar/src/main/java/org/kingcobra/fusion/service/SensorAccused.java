@@ -1,8 +1,8 @@
 package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
 /**

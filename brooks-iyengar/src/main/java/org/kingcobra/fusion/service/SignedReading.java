@@ -2,10 +2,10 @@ package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**

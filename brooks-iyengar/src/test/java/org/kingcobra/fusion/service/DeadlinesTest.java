@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
@@ -161,7 +161,10 @@ class DeadlinesTest {
 
         List<String> topics =
                 group.events().stream().map(event -> event.topic()).toList();
-        assertEquals(2, topics.indexOf(NamedRequest.topic(ClosedRound.class, "room")), "a turn closes two rounds of the flood");
+        assertEquals(
+                2,
+                topics.indexOf(NamedRequest.topic(ClosedRound.class, "room")),
+                "a turn closes two rounds of the flood");
         run(5);
         assertEquals(30, closed("flood"));
     }
@@ -310,7 +313,10 @@ class DeadlinesTest {
 
     @Test
     void theOwnChannelsOfASensorCannotGetItsReadingsForAServiceRefused() {
-        Services.unwrap(group.service(Definition.class), StateSpace.class).journal().storage().limitTo(30_000);
+        Services.unwrap(group.service(Definition.class), StateSpace.class)
+                .journal()
+                .storage()
+                .limitTo(30_000);
         assertThrows(
                 RefusedException.class,
                 () -> IntStream.range(0, 1_000).forEach(i -> gateway.call(new CreateChannel("room-" + i, rules(3)))));
@@ -325,7 +331,10 @@ class DeadlinesTest {
     @Test
     void unheardRoundsFillOnlyTheQuotaOfTheirOwner() {
         var unused = group.expectingFailures();
-        Services.unwrap(group.service(Definition.class), StateSpace.class).journal().storage().limitTo(300_000);
+        Services.unwrap(group.service(Definition.class), StateSpace.class)
+                .journal()
+                .storage()
+                .limitTo(300_000);
         gateway.call(new CreateChannel("room", rules(3)));
         listener = call -> call.require(false, FusionStatus.NOT_THE_OWNER);
         jumpTo(1_000);

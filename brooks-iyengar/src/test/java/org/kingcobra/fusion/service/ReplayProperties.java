@@ -144,7 +144,9 @@ class ReplayProperties {
         run(restored, scenario.phases, 1);
         assertEquals(original.harness.stateRoots(), restored.harness.stateRoots());
         assertEquals(original.harness.chainHead(), restored.harness.chainHead());
-        assertEquals(original.harness.unwrap(BatchExecutor.class).snapshot(), restored.harness.unwrap(BatchExecutor.class).snapshot());
+        assertEquals(
+                original.harness.unwrap(BatchExecutor.class).snapshot(),
+                restored.harness.unwrap(BatchExecutor.class).snapshot());
     }
 
     @Property(tries = 40)

@@ -41,7 +41,8 @@ class GuaranteesTest {
                 List.of(),
                 quotes.stream().filter(quote -> !promised.contains(quote)).toList());
 
-        String guarantees = (promises(readme, "## Guarantees", "## Limits") + details).replaceAll("\\*\\*.*?\\*\\*", "");
+        String guarantees =
+                (promises(readme, "## Guarantees", "## Limits") + details).replaceAll("\\*\\*.*?\\*\\*", "");
         assertEquals(
                 List.of(),
                 find("[^.]+\\.", guarantees)

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Readers search the troubleshooting page for the text of a message, so its block quotes must match the sources. */
 class TroubleshootingTest {
     private static final Path ROOT = Path.of("../..");
-    private static final List<String> MODULES =
-            List.of("bft-core/protocol", "bft-core", "bft-core/http", "bft-core/spring-boot", "simulator", "cli/server");
+    private static final List<String> MODULES = List.of(
+            "bft-core/protocol", "bft-core", "bft-core/http", "bft-core/spring-boot", "simulator", "cli/server");
     private static final Pattern LITERAL_CONCATENATION = Pattern.compile("\"\\s*\\+\\s*\"");
 
     @Test

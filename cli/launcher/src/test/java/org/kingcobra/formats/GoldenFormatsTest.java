@@ -2,6 +2,7 @@ package org.kingcobra.formats;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
@@ -16,22 +17,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.internal.storage.state.Page;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.shop.Inventory;
 
@@ -87,7 +88,7 @@ class GoldenFormatsTest {
 
     /** Every module's protocol buffers, without comments and layout. */
     private void addSchemas() throws IOException {
-        for (Path module : list(Path.of("../.."))) {
+        for (Path module : Iterables.concat(list(Path.of("../..")), list(Path.of("../../bft-core")))) {
             for (Path file : list(module.resolve("src/main/protobuf"))) {
                 add(
                         "schema " + file.getFileName(),

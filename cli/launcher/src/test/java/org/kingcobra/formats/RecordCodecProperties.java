@@ -37,20 +37,20 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.admin.Describe;
-import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.internal.execution.typed.KeyCodec;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.storage.store.SortKey;
 import org.kingcobra.bft.internal.util.text.TextType;
-import org.kingcobra.bft.internal.execution.typed.KeyCodec;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Shape;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /**

@@ -28,9 +28,9 @@ import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.Reason;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.check.ReplyProseCheck;
+import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.report.SimReport;
 
 /** Replicas sign the names of the library's reasons, and none of its sentences. */
@@ -49,7 +49,8 @@ class SignedReasonsTest {
 
     @BeforeAll
     static void readSources() throws IOException {
-        for (String module : List.of("bft-core/protocol", "bft-core", "mac-state", "arbiter-voting", "brooks-iyengar")) {
+        for (String module :
+                List.of("bft-core/protocol", "bft-core", "mac-state", "arbiter-voting", "brooks-iyengar")) {
             try (Stream<Path> files = Files.walk(Path.of("../..", module, "src", "main", "java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     SOURCES.put(file, Files.readString(file));

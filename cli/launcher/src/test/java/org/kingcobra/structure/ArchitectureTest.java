@@ -91,48 +91,48 @@ class ArchitectureTest {
             bytes:
             codec:
             authority: membership wire
-            status:
+            status: membership
             wire:
             model:
             crypto:
             state: wire
-            membership: crypto state wire
+            membership: wire
             schema: state
             signer: crypto
-            bft: crypto membership schema signer state
-            untyped: bft membership schema state
-            admin: bft crypto membership schema state untyped
+            bft: crypto membership schema signer state status
+            untyped: authority bft membership schema state status
+            admin: authority bft crypto membership schema state status untyped
             store: schema state
             typed: bft schema state store text untyped
             determinism: bft state typed untyped
-            service: bft determinism schema state store typed untyped
+            service: admin bft determinism schema state store typed untyped
             time: bft schema service state
             idempotency: bft schema service state store untyped
             events: bft schema typed untyped
             logging:
-            message: crypto membership wire
+            message: membership wire
             pool: message
-            order: crypto membership message pool
+            order: membership message pool
             transfer: membership message order state wire
             log: bft message order state store wire
             receipt: wire
-            envelope: bft crypto membership state wire
-            session: bft envelope membership state wire
-            governance: bft crypto envelope membership message schema session state store typed wire
-            execution: bft crypto envelope governance membership message order pool receipt schema service session state store typed untyped wire
-            client: bft crypto envelope execution membership message receipt session typed wire
-            testing: bft client crypto envelope events execution history idempotency membership message receipt runtime schema service state untyped verify wire
-            replica: bft crypto envelope execution governance log membership message order pool session state transfer wire
-            backup: bft crypto envelope execution governance log membership message receipt state transfer wire
-            verify: backup bft crypto envelope execution idempotency log membership message receipt schema untyped wire
-            history: backup bft crypto envelope execution log membership message order receipt state transfer verify wire
+            envelope: bft crypto membership state untyped wire
+            session: bft envelope membership state untyped wire
+            governance: admin authority bft crypto envelope membership message schema session state status store typed untyped wire
+            execution: admin bft crypto envelope governance membership message order pool receipt schema service session state status store typed untyped wire
+            client: admin bft crypto envelope execution membership message receipt session status typed untyped wire
+            testing: authority bft client crypto envelope events execution history idempotency membership message receipt runtime schema service state status untyped verify wire
+            replica: bft crypto envelope execution governance log membership message order pool session state status transfer untyped wire
+            backup: admin bft crypto envelope execution governance log membership message receipt state transfer wire
+            verify: authority backup bft crypto envelope execution idempotency log membership message receipt schema status untyped wire
+            history: backup bft crypto envelope execution log membership message order receipt state transfer untyped verify wire
             net: bft crypto wire
-            runtime: backup bft client crypto envelope events execution history log logging membership message net order pool replica state transfer untyped verify wire
-            observe: bft idempotency runtime schema untyped
-            metrics: bft idempotency observe schema typed
-            embedded: bft client crypto determinism execution membership net replica runtime state typed wire
-            remote: backup bft client crypto determinism embedded envelope execution history idempotency log membership message net order replica runtime schema signer state wire
-            bftsmart: bft client crypto embedded envelope execution membership replica runtime
+            runtime: admin backup bft client crypto envelope events execution history log logging membership message net order pool replica state status transfer untyped verify wire
+            observe: admin bft idempotency runtime schema status untyped
+            metrics: admin bft idempotency observe schema status typed
+            embedded: bft client crypto determinism execution membership net replica runtime state status typed untyped wire
+            remote: admin backup bft client crypto determinism embedded envelope execution history idempotency log membership message net order replica runtime schema signer state status typed untyped wire
+            bftsmart: bft client crypto embedded envelope execution membership replica runtime status
             """;
 
     private final JavaClasses all = new ClassFileImporter()
@@ -441,7 +441,8 @@ class ArchitectureTest {
         noCodeUnits()
                 .that()
                 .arePublic()
-                .and(describe("are not the library's own", unit -> !unit.getFullName().matches(".*Authority.(en|de)code.*")))
+                .and(describe(
+                        "are not the library's own", unit -> !unit.getFullName().matches(".*Authority.(en|de)code.*")))
                 .and()
                 .areDeclaredInClassesThat()
                 .arePublic()

@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.GroupStatus.MemberStatus;
-import org.kingcobra.bft.model.ClientId;
 
 /** The rate and the latency of a group, as the console has sampled them in the last quarter of an hour. It is immutable. */
 public final class GroupActivity {

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.PartyState.OpenProposal;
 

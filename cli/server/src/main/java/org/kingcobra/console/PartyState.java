@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.status.PartyUsage;
-import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.admin.Proposal;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.status.PartyUsage;
 
 /** The parties of a group. Their use and their proposals are empty unless the reader has a party's own key. */
 public record PartyState(Authority authority, List<PartyUsage> usage, List<OpenProposal> proposals) {

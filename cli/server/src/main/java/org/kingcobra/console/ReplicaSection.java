@@ -8,13 +8,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.GroupStatus.MemberStatus;
 import org.kingcobra.bft.status.GroupStatus.SelfReport;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.console.ConsolePage.Section;
 
 /** The replicas. It keeps the group's agreed record apart from each replica's own report. */

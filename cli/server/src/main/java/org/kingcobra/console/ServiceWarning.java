@@ -3,8 +3,8 @@ package org.kingcobra.console;
 import com.google.common.base.Ascii;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.EvidenceClass;
 import org.kingcobra.fusion.service.ChannelSummary;
 
 /**

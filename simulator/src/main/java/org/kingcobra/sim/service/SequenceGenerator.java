@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.util.EpochMicros;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.service.SequenceStep.Advance;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
 import org.kingcobra.sim.service.SequenceStep.Send;
-import org.kingcobra.sim.internal.session.Size;
 
 /**
  * Generates the steps of one command sequence while it runs, so that each request can use earlier answers. Between requests it

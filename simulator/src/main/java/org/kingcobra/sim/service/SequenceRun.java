@@ -25,27 +25,26 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.typed.StateEntry;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.service.SequenceStep.Act;
 import org.kingcobra.sim.service.SequenceStep.Advance;
 import org.kingcobra.sim.service.SequenceStep.Lifecycle;
 import org.kingcobra.sim.service.SequenceStep.Reference;
 import org.kingcobra.sim.service.SequenceStep.Send;
-import org.kingcobra.sim.internal.session.Setting;
-import org.kingcobra.sim.internal.session.Size;
 
 /**
  * One execution of a command sequence: the set-up, the steps, the remaining timers, and the final checks. It turns each step into

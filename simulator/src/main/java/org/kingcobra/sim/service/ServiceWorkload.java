@@ -34,12 +34,12 @@ import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.SimEvent.Read;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.OperationText;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Workload;
 
 /**

@@ -12,24 +12,24 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.sim.internal.event.Check;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.StateComparison.Bytes;
+import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.check.StateComparison.Bytes;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Actor.Script;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * The workload of any state machine. Every replica has an instance. One more instance executes the operations once and

@@ -32,11 +32,11 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.fault.Behavior;
 

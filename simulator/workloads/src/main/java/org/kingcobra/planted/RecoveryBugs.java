@@ -147,7 +147,10 @@ final class RecoveryBugs {
                                 "org.kingcobra.bft.internal.storage.state.ReplicatedMap",
                                 "entries.clear(); List<Map.Entry<K, V>> decoded",
                                 "List<Map.Entry<K, V>> decoded"),
-                        new Edit("org.kingcobra.bft.internal.storage.state.ReplicatedMap", "pages.restore(decoded);", """
+                        new Edit(
+                                "org.kingcobra.bft.internal.storage.state.ReplicatedMap",
+                                "pages.restore(decoded);",
+                                """
                                 decoded.forEach(entry -> entries.put(entry.getKey(), entry.getValue()));
                                 decoded.clear();
                                 entries.forEach((key, value) -> decoded.add(Map.entry(key, value)));

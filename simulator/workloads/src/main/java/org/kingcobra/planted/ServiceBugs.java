@@ -40,7 +40,9 @@ final class ServiceBugs {
                         "order-of-arrival-in-state",
                         "a state's digest follows the order in which entries came",
                         new Edit(
-                                "org.kingcobra.bft.internal.storage.state.EntryPages", "items.addAll(old.subList(next, position));", ""),
+                                "org.kingcobra.bft.internal.storage.state.EntryPages",
+                                "items.addAll(old.subList(next, position));",
+                                ""),
                         new Edit(
                                 "org.kingcobra.bft.internal.storage.state.EntryPages",
                                 "items.addAll(old.subList(next, old.size()));",

@@ -14,11 +14,11 @@ import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
 
 /**
  * Checks {@code fusion-is-sound} and {@code no-false-accusation}. The invariant {@code fusion-is-sound}: a fused

@@ -16,11 +16,11 @@ import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Workload;
 
 /** Sensors of one quantity. The last ones are faulty in random ways, and they are as many as the channel tolerates. */

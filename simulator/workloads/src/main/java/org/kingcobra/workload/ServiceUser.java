@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * A client that sends a fixed number of operations, each with a handler for its answer. Answers arrive in the order of

@@ -20,11 +20,11 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.fault.TimeSpan;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.testing.ShareOfTries;
 

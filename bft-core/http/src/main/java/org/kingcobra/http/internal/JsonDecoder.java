@@ -17,13 +17,13 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Form;
 import org.kingcobra.bft.schema.ApiSchema.Label;
 import org.kingcobra.bft.schema.ApiSchema.Member;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * Prints an encoded value of a type of an {@link ApiSchema} as one line of JSON, in ASCII. {@link JsonEncoder} reads it.

@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.admin.Describe;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.NoReceiptException;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.runtime.observe.ForwardingClient;
+import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.internal.execution.typed.Explain;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.runtime.observe.ForwardingClient;
+import org.kingcobra.bft.model.OperationId;
 
 /** A client for one verb of the command line. It gathers a receipt for each call, and keeps that of the last one. */
 public final class ReceiptRecorder extends ForwardingClient {

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.admin.Describe;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
@@ -50,7 +50,8 @@ class JsonCollectionsTest {
                 .orElseThrow()
                 .type();
 
-        ByteString answer = untyped(client).submit(NamedRequest.TAG, NamedRequest.payloadOf(new Announce(rooms)))
+        ByteString answer = untyped(client)
+                .submit(NamedRequest.TAG, NamedRequest.payloadOf(new Announce(rooms)))
                 .join()
                 .result();
         assertEquals(json, new JsonDecoder(schema).decode(type, answer));

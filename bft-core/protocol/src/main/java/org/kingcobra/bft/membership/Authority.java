@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.internal.codec.Codec;
 
 /**
  * The keys that govern a group: a command takes effect when {@code threshold} of them have approved it

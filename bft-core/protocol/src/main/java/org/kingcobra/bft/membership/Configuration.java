@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.ConfigurationProto;
 import org.kingcobra.bft.internal.wire.MemberProto;
@@ -24,7 +25,6 @@ import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.bft.internal.codec.Codec;
 
 /**
  * The key and address of each replica of a group, and its authority. Replica ids are stable, so they may have gaps.

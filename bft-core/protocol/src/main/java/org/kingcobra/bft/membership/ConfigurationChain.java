@@ -15,13 +15,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.SignatureCheck;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.wire.ChainLinkProto;
 import org.kingcobra.bft.internal.wire.ChainLinksProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
-import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * A group's configurations, from its genesis on. A quorum of each one has signed the next, so links may come from

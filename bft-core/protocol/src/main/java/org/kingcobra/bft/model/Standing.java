@@ -1,6 +1,5 @@
 package org.kingcobra.bft.model;
 
-
 /** The standing of a key with the group's court. Services ask {@code Invocation.standing}. */
 public enum Standing {
     /** The key is a member under no sentence, or the group has no court. */

@@ -12,23 +12,22 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.execution.untyped.Service;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
+import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.governance.PartyKeys;
-import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
 import org.kingcobra.bft.internal.execution.session.ClientSession;
 import org.kingcobra.bft.internal.execution.session.ClientTable;
 import org.kingcobra.bft.internal.execution.session.EnvelopeExecution;
 import org.kingcobra.bft.internal.execution.session.SessionCodec;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.untyped.Service;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.PublishedEvent;
 import org.kingcobra.bft.internal.util.wire.RecallProto;
@@ -36,7 +35,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.internal.storage.state.WorkMeter;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 
 /** The execution of one batch. It collects the answers, and hashes the executed envelopes. */
 final class BatchExecution {

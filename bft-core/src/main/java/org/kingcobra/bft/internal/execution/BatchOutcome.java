@@ -6,9 +6,9 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.execution.receipt.BatchEntry;
 import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 

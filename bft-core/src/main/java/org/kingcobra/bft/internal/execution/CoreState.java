@@ -4,9 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
 import java.util.List;
-import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.status.PartyUsage;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.Approvals;
 import org.kingcobra.bft.internal.execution.governance.Configurations;
@@ -23,16 +22,17 @@ import org.kingcobra.bft.internal.execution.governance.ServiceVersions;
 import org.kingcobra.bft.internal.execution.governance.SettingVotes;
 import org.kingcobra.bft.internal.execution.governance.StorageLimit;
 import org.kingcobra.bft.internal.execution.session.ClientTable;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.store.RunMap;
 import org.kingcobra.bft.internal.util.wire.AgreedTimeState;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.Journal;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.status.PartyUsage;
 
 /**
  * The executor's own replicated state, such as agreed time, the memberships and the client

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.governance.PartyKeys;
-import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.internal.execution.typed.Dispatcher;
-import org.kingcobra.bft.internal.wire.FreeStorageProto;
-import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.governance.PartyKeys;
+import org.kingcobra.bft.internal.execution.typed.Dispatcher;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.internal.wire.FreeStorageProto;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /** The maps from which the entries of a former party are being removed, as replicated state. Each clock reading does a bounded part. */
 final class FormerPartyCleanup {

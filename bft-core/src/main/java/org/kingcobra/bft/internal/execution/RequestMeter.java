@@ -5,12 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.session.EnvelopeExecution;
 import org.kingcobra.bft.status.ReplicaMetrics.MetricsListener;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.status.ReplicaMetrics.RequestRecorder;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.status.RequestOutcome;
-import org.kingcobra.bft.internal.execution.session.EnvelopeExecution;
 
 /**
  * Reports the outcome and the duration of each request that one replica executes. It is no replicated state, and is not thread-safe.

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.internal.storage.state.WriteChecksum;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Knows which request the executor is running, so that two kinds of trouble can be reported by name: a handler that does not

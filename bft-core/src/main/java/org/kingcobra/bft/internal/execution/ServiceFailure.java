@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
+import org.kingcobra.bft.model.Invariants;
 
 /**
  * An exception of a service, which is a bug that all replicas meet alike. It is for the log only. No text of an

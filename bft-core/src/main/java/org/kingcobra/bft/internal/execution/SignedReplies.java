@@ -5,11 +5,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.kingcobra.bft.model.SignatureCheck;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.execution.receipt.BatchEntry;
 import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
 import org.kingcobra.bft.internal.execution.receipt.MerkleTree;
-import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
@@ -19,6 +18,7 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * Signs all answers of a batch at once, and checks any one of them offline. So every reply is evidence. The signature

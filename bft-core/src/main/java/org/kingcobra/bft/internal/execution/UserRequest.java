@@ -7,16 +7,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.session.ClientSession;
 import org.kingcobra.bft.internal.execution.session.ClientTable;
 import org.kingcobra.bft.internal.execution.session.EnvelopeExecution;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
@@ -24,6 +22,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * A request that a user has signed, and that another client, the <i>portal</i>, sends as one of its own operations.

@@ -3,9 +3,9 @@ package org.kingcobra.bft.internal.runtime;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
 import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.CatchUpProgress.Stage;
-import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
 import org.slf4j.Logger;
 
 /**

@@ -14,12 +14,12 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoQuorumReplyException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.util.CallFuture;
+import org.kingcobra.bft.model.OperationId;
 
 /**
  * Completes the futures of one client's operations in order, on a thread where callbacks may block. If a callback

@@ -7,9 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
@@ -20,6 +18,8 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.SignatureCheck;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** The services that a client needs from its group. */
 public interface GroupAccess {

@@ -4,8 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.status.ReplicaMetrics.Conduct;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
@@ -15,6 +13,8 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaMetrics.Conduct;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

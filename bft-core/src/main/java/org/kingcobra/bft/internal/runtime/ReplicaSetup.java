@@ -11,12 +11,12 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * The settings and resources of one replica, which outlast its restarts. Both kinds of group derive them here, from the group's

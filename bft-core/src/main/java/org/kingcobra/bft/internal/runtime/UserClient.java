@@ -12,23 +12,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Receipt;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.ClientRequests;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
 import org.kingcobra.bft.internal.node.client.ClientCore;
 import org.kingcobra.bft.internal.node.client.UserNumbers;
 import org.kingcobra.bft.internal.node.client.UserNumbers.Ticket;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.UserRequest;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /**
  * The result of {@link Client#as}: it wraps each call in a {@link UserRequest}, and hands that to the portal's client.

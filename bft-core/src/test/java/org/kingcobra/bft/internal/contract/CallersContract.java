@@ -81,7 +81,8 @@ abstract class CallersContract extends FaultyReplicaContract {
             List<CompletableFuture<Reply>> second = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 Client client = contract.client();
-                second.add(untyped(client).submit(Chronicle.TAG, Chronicle.line("one " + i))
+                second.add(untyped(client)
+                        .submit(Chronicle.TAG, Chronicle.line("one " + i))
                         .thenApply(one -> untyped(client).execute(Chronicle.TAG, Chronicle.time())));
             }
             ContractGroup.awaitAll(second);
@@ -157,8 +158,9 @@ abstract class CallersContract extends FaultyReplicaContract {
     void callbacksAndListenersMayCloseTheGroup() {
         List<Thread> before = threads();
         ContractGroup one = start();
-        CompletableFuture<Void> closed =
-                untyped(one.client()).submit(Chronicle.TAG, Chronicle.line("the end")).thenRun(one::close);
+        CompletableFuture<Void> closed = untyped(one.client())
+                .submit(Chronicle.TAG, Chronicle.line("the end"))
+                .thenRun(one::close);
         ContractGroup other = start();
         other.group.onStop(stop -> other.close());
         other.crash(0);
@@ -177,7 +179,8 @@ abstract class CallersContract extends FaultyReplicaContract {
                     contract.crash(replicas() - 1);
                 }
                 untyped(writer).execute(Chronicle.TAG, Chronicle.line("line " + lines));
-                assertEquals(Reply.done(Integer.toString(lines)), untyped(reader).read(Chronicle.TAG, ByteString.EMPTY));
+                assertEquals(
+                        Reply.done(Integer.toString(lines)), untyped(reader).read(Chronicle.TAG, ByteString.EMPTY));
                 assertEquals(
                         Reply.done(Integer.toString(lines)),
                         untyped(reader).submitRead(Chronicle.TAG, orderedQuery).join());

@@ -4,16 +4,16 @@ import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.Service;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.service.Services;
 
 /**
  * Records lines in order. It is the contract's service, and reveals any command that is repeated, lost or reordered.

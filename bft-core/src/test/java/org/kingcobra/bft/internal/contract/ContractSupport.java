@@ -17,18 +17,18 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.contract.ContractGroup.Heard;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** Starts the contract's groups, loads them, and inspects their state. */
 public abstract class ContractSupport {
@@ -83,8 +83,8 @@ public abstract class ContractSupport {
         List<CompletableFuture<Reply>> replies = new CopyOnWriteArrayList<>();
         all.parallelStream().forEach(client -> {
             for (int i = 0; i < OPERATIONS; i++) {
-                replies.add(
-                        untyped(client).submit(Chronicle.TAG, Chronicle.line(client.id().abbreviated() + " " + i)));
+                replies.add(untyped(client)
+                        .submit(Chronicle.TAG, Chronicle.line(client.id().abbreviated() + " " + i)));
             }
         });
         return replies;

@@ -9,7 +9,6 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,6 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.SignedReplies;
@@ -26,6 +24,7 @@ import org.kingcobra.bft.internal.util.wire.OperationResult;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.verify.ProofFile;
 
 /** The clients' reaction to a replica that answers wrongly. */
@@ -122,7 +121,10 @@ abstract class FaultyReplicaContract extends ContractSupport {
                 return;
             }
             assertEquals(
-                    "0", untyped(client).execute(Chronicle.TAG, Chronicle.line("truth")).text());
+                    "0",
+                    untyped(client)
+                            .execute(Chronicle.TAG, Chronicle.line("truth"))
+                            .text());
             Awaitility.await()
                     .atMost(ContractGroup.TIMEOUT)
                     .until(() -> !client.faults().isEmpty());

@@ -33,15 +33,15 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.contract.ContractGroup.Heard;
-import org.kingcobra.bft.internal.runtime.embedded.LocalGroup;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.runtime.embedded.LocalGroup;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -116,11 +116,17 @@ public abstract class ReplicaGroupContract extends CallersContract {
         try (ContractGroup contract = start()) {
             try (Client first = contract.group.client(alice)) {
                 assertEquals(
-                        "0", untyped(first).execute(Chronicle.TAG, Chronicle.line("a")).text());
+                        "0",
+                        untyped(first)
+                                .execute(Chronicle.TAG, Chronicle.line("a"))
+                                .text());
             }
             try (Client second = contract.group.client(alice)) {
                 assertEquals(
-                        "1", untyped(second).execute(Chronicle.TAG, Chronicle.line("a")).text());
+                        "1",
+                        untyped(second)
+                                .execute(Chronicle.TAG, Chronicle.line("a"))
+                                .text());
             }
         }
     }
@@ -173,7 +179,9 @@ public abstract class ReplicaGroupContract extends CallersContract {
             GroupStoppedException told = assertThrows(
                     GroupStoppedException.class, () -> untyped(client).execute(Chronicle.TAG, Chronicle.line("never")));
             assertTrue(String.valueOf(told.getMessage()).contains("replica 0: the application has called crash()"));
-            assertThrows(GroupStoppedException.class, () -> untyped(contract.client()).execute(Chronicle.TAG, Chronicle.time()));
+            assertThrows(
+                    GroupStoppedException.class,
+                    () -> untyped(contract.client()).execute(Chronicle.TAG, Chronicle.time()));
             assertThrows(GroupStoppedException.class, contract.group::syncClocks);
             Awaitility.await()
                     .atMost(ContractGroup.TIMEOUT)
@@ -237,9 +245,11 @@ public abstract class ReplicaGroupContract extends CallersContract {
             contract.submitToAll(contract.envelope(attacker, 0, Chronicle.line("number 0")));
             contract.submitToAll(contract.envelope(attacker, Long.MAX_VALUE, Chronicle.line("the last number")));
             assertThrows(IllegalArgumentException.class, () -> untyped(client).submit(Chronicle.TAG, tooLarge));
-            assertTrue(
-                    untyped(client).execute(Chronicle.TAG, ByteString.copyFromUtf8("?")).is(CoreStatus.MALFORMED_COMMAND));
-            assertTrue(untyped(client).execute(Chronicle.TAG, Chronicle.answerOf(Limits.RESULT_BYTES_MAX + 1))
+            assertTrue(untyped(client)
+                    .execute(Chronicle.TAG, ByteString.copyFromUtf8("?"))
+                    .is(CoreStatus.MALFORMED_COMMAND));
+            assertTrue(untyped(client)
+                    .execute(Chronicle.TAG, Chronicle.answerOf(Limits.RESULT_BYTES_MAX + 1))
                     .is(CoreStatus.RESULT_TOO_LARGE));
             assertTrue(untyped(client).execute(77, ByteString.EMPTY).is(CoreStatus.UNKNOWN_SERVICE));
             ByteString large = Chronicle.line("x".repeat(1 << 20));
@@ -254,13 +264,16 @@ public abstract class ReplicaGroupContract extends CallersContract {
         try (ContractGroup contract = start();
                 Client client = contract.client()) {
             assertEquals(
-                    "99", untyped(client).execute(Chronicle.TAG, Chronicle.calls(99)).text());
+                    "99",
+                    untyped(client).execute(Chronicle.TAG, Chronicle.calls(99)).text());
             assertEquals(
                     Reply.refused(CoreStatus.SERVICE_FAILED, Error.class.getName()),
                     untyped(client).execute(Chronicle.TAG, Chronicle.calls(Long.MAX_VALUE)));
             assertEquals(
                     "0",
-                    untyped(client).execute(Chronicle.TAG, Chronicle.line("the next")).text());
+                    untyped(client)
+                            .execute(Chronicle.TAG, Chronicle.line("the next"))
+                            .text());
             assertOneHistory(contract, 1);
             assertTrue(contract.settled().stream().allMatch(ReplicaStatus::running));
         }
@@ -318,7 +331,8 @@ public abstract class ReplicaGroupContract extends CallersContract {
     @Test
     @Tag("full")
     void eventsArriveInOrderAndTrueAlthoughOneReplicaFalsifiesThemAndAllHintsAreLost() {
-        List<String> lines = IntStream.range(0, OPERATIONS).mapToObj(i -> "line " + i).toList();
+        List<String> lines =
+                IntStream.range(0, OPERATIONS).mapToObj(i -> "line " + i).toList();
         List<String> heard = new CopyOnWriteArrayList<>();
         try (ContractGroup contract =
                         new ContractGroup(replicas(), engine(), this::falsifyingAndWithoutHints, Chronicle.EVENTS);

@@ -12,25 +12,25 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Status;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
-import org.kingcobra.bft.Status;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.Page;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
-import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class BatchExecutorTest {
@@ -128,7 +128,8 @@ class BatchExecutorTest {
     /** The digests of all pages. Each batch leaves the fingerprint of its chain head, so that collection is left out. */
     private Map<String, List<Digest>> stateBesideTheChain() {
         Map<String, List<Digest>> digests = new TreeMap<>();
-        harness.unwrap(BatchExecutor.class).snapshot()
+        harness.unwrap(BatchExecutor.class)
+                .snapshot()
                 .byCollection()
                 .forEach((name, pages) ->
                         digests.put(name, pages.stream().map(Page::digest).toList()));

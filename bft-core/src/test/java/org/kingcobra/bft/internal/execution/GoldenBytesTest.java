@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Signed, hashed and sent bytes must not change by accident, because old evidence must always verify. */
@@ -53,7 +53,9 @@ class GoldenBytesTest {
         harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("hello"));
         assertEquals(golden("chain head"), harness.chainHead().toString());
         assertEquals(golden("state roots"), harness.stateRoots().toString());
-        assertEquals(golden("snapshot digest"), digest(harness.unwrap(BatchExecutor.class).snapshot()).toString());
+        assertEquals(
+                golden("snapshot digest"),
+                digest(harness.unwrap(BatchExecutor.class).snapshot()).toString());
     }
 
     @Test

@@ -25,38 +25,38 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.admin.PartyCard;
-import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.admin.PartyCard;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.node.replica.EventFanOut;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
-import org.kingcobra.bft.internal.node.replica.EventFanOut;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.authority.AuthorityCommands;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** The party delta uses many keys against the other three. */
@@ -407,7 +407,9 @@ class HostilePartyTest {
         subscribers.addAll(List.of(clerk, clerk));
         EventFanOut<ClientId> fanOut = new EventFanOut<>(key -> key);
         for (long nowMicros : List.of(0L, 1_000_000L)) {
-            assertEquals(11, fanOut.receivers("topic", subscribers, executor, nowMicros).size() / 1_000);
+            assertEquals(
+                    11,
+                    fanOut.receivers("topic", subscribers, executor, nowMicros).size() / 1_000);
             assertEquals(List.of(eve, clerk, clerk), fanOut.receivers("topic", subscribers, executor, nowMicros));
         }
     }
@@ -541,7 +543,9 @@ class HostilePartyTest {
                         1, executor.turnOf(newClient("acme").id()), "a:1")
                 .runBy("delta")
                 .in(0);
-        expect(CoreStatus.RECONFIGURATION_REFUSED, untyped(group.client("delta")).execute(AuthorityCommands.TAG, account));
+        expect(
+                CoreStatus.RECONFIGURATION_REFUSED,
+                untyped(group.client("delta")).execute(AuthorityCommands.TAG, account));
     }
 
     @Test

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.JavaRelease;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class JavaReleaseTest {

@@ -21,13 +21,12 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.governance.Sanctions;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
@@ -35,6 +34,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Seven parties run the voters 0 to 6. Party b also runs the standby 7, and party c the standbys 8 and 9. */

@@ -18,25 +18,24 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Governance;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.ClientIdPoll;
 import org.kingcobra.bft.internal.node.client.UserNumbers;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
@@ -46,6 +45,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -181,7 +181,8 @@ class PortalTest {
         }
         assertEquals(List.of(), group.order(command));
         assertEquals(UserRequest.invalid(), untyped(portal).read(UserRequest.TAG, command));
-        assertFalse(untyped(portal).execute(UserRequest.TAG, signer.query(RequestedOperation.of(COUNT)))
+        assertFalse(untyped(portal)
+                .execute(UserRequest.TAG, signer.query(RequestedOperation.of(COUNT)))
                 .isDone());
         ByteString postdated = new UserRequest.Signer(portal.groupId(), PORTAL.id(), ADA, 1)
                 .query(RequestedOperation.of(new MyCount()));
@@ -261,7 +262,9 @@ class PortalTest {
         assertEquals(List.of("DONE"), deliver(command));
         assertEquals(
                 PORTAL.id(),
-                proven(untyped(portal).receipt(UserRequest.TAG, command)).operation().client());
+                proven(untyped(portal).receipt(UserRequest.TAG, command))
+                        .operation()
+                        .client());
         for (Request<Long> request : List.of(COUNT, new MyCount())) {
             Proven.Answered proven = proven(ada.receipt(request));
             assertEquals(ADA.id(), proven.operation().client());

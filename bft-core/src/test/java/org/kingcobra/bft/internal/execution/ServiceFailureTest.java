@@ -18,23 +18,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.internal.execution.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A command that fails at all replicas is refused at all of them, and its reply reports the true effect. */
@@ -169,7 +169,9 @@ class ServiceFailureTest {
         ServiceHarness account = ServiceHarness.with(Mount.of(Account::new)).expectingFailures();
         account.execute(ALICE, Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("break the snapshot"));
 
-        assertThrows(StackOverflowError.class, () -> account.unwrap(BatchExecutor.class).snapshot());
+        assertThrows(
+                StackOverflowError.class,
+                () -> account.unwrap(BatchExecutor.class).snapshot());
         var checkpoint = account.unwrap(BatchExecutor.class).checkpoint().image();
 
         assertThrows(

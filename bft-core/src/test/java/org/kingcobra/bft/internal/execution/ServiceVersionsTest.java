@@ -24,25 +24,25 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.governance.ServiceRange;
 import org.kingcobra.bft.internal.execution.governance.ServiceSchema;
 import org.kingcobra.bft.internal.execution.governance.ServiceVersions;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.ServiceProto;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** The rules by which a group switches the versions of its services. The executor under test has the newest release. */
@@ -315,7 +315,8 @@ class ServiceVersionsTest {
     @Test
     void aFaultyReplicaCannotChooseWhatTheAuthorityAdds() {
         beginWithTheOldRelease();
-        announce(0, OLD, Mounts.of(BILLING.tag(), "other", space -> Mounts.instantiate(BILLING, space))).orThrow();
+        announce(0, OLD, Mounts.of(BILLING.tag(), "other", space -> Mounts.instantiate(BILLING, space)))
+                .orThrow();
         announce(List.of(1, 2, 3), OLD, BILLING);
         expect(CoreStatus.UNKNOWN_SERVICE, send(BILLING.tag(), "add"));
         order(BILLING.tag(), 1).orThrow();

@@ -17,18 +17,18 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.wire.Attestation;
-import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.storage.state.Page;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Any bytes yield a value or a reason, and never an undeclared exception. */

@@ -7,19 +7,19 @@ import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** A client's work in one batch is limited, and the rest waits without a trace. */

@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.model.SignatureCheck;
-import org.kingcobra.bft.internal.node.client.ClientEffect;
-import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.node.client.ClientEffect;
+import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.util.wire.LinkRelayReply;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.SignatureCheck;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** Four replicas that a test controls in the calling thread, and a timer that it advances by hand. */
 final class FakeGroup implements GroupAccess {

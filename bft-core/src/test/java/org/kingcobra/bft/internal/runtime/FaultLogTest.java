@@ -7,15 +7,15 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.status.ReplicaFault.Kind;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault.Kind;
 
 /** Only a replica's own signature counts against it. */
 class FaultLogTest {

@@ -17,22 +17,21 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.node.client.ReplicaNotice;
-import org.kingcobra.bft.internal.node.client.Replies;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.session.ReadResults;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.node.client.ReplicaNotice;
+import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
-import org.kingcobra.bft.internal.execution.session.ReadResults;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
@@ -41,6 +40,7 @@ import org.kingcobra.bft.metrics.FaultMeters;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** An answer counts only in a form that would convict its signer if it were false. */
 class GroupClientAnswersTest {

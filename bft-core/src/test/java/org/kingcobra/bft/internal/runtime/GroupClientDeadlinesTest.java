@@ -26,7 +26,6 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.node.client.Replies;
@@ -34,6 +33,7 @@ import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.OperationId;
 
 /** Timeout and cancellation, with one envelope in flight and a queue after it. */
 class GroupClientDeadlinesTest {

@@ -11,13 +11,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.status.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault.Kind;
 
 /** A client's record of replicas that answer wrongly. */
 class GroupClientFaultsTest {

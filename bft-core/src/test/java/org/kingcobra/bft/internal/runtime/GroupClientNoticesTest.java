@@ -19,13 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.node.client.ReplicaNotice;
-import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.session.ReadResults;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.node.client.ReplicaNotice;
+import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
-import org.kingcobra.bft.internal.execution.session.ReadResults;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Identity;
 

@@ -23,14 +23,14 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoQuorumReplyException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
-import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.node.client.Replies;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.OperationId;
 
 class GroupClientTest {
     /** The part of a window that is left for recalls. */

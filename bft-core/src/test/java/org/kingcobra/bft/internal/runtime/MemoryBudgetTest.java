@@ -74,8 +74,8 @@ class MemoryBudgetTest {
     @Test
     void aCallerThatTimesOutOnTheBudgetLearnsThatNothingWasSent() {
         Client client = client(LONG_TIMEOUT);
-        List<CompletableFuture<Reply>> sent =
-                new ArrayList<>(List.of(untyped(client).submit(1, PAYLOAD), untyped(client).submit(1, PAYLOAD)));
+        List<CompletableFuture<Reply>> sent = new ArrayList<>(
+                List.of(untyped(client).submit(1, PAYLOAD), untyped(client).submit(1, PAYLOAD)));
         NotSentException told =
                 assertThrows(NotSentException.class, () -> client(HASTY).submit(1, PAYLOAD));
         assertTrue(String.valueOf(told.getMessage()).endsWith("nothing was sent"));
@@ -87,7 +87,8 @@ class MemoryBudgetTest {
     @Test
     void aCallerInterruptedWhileItWaitsForTheBudgetLearnsThatNothingWasSent() {
         Client client = client(LONG_TIMEOUT);
-        List<CompletableFuture<Reply>> sent = List.of(untyped(client).submit(1, PAYLOAD), untyped(client).submit(1, PAYLOAD));
+        List<CompletableFuture<Reply>> sent =
+                List.of(untyped(client).submit(1, PAYLOAD), untyped(client).submit(1, PAYLOAD));
         Thread.currentThread().interrupt();
         assertThrows(NotSentException.class, () -> untyped(client).submit(1, PAYLOAD));
         assertTrue(Thread.interrupted());

@@ -15,13 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.status.Conviction;
-import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.status.ReplicaMetrics.Conduct;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
-import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -31,6 +25,12 @@ import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
 import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.Conviction;
+import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaMetrics.Conduct;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.slf4j.Logger;
 
 class ReplicaMonitorTest {

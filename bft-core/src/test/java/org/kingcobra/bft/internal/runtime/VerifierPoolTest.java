@@ -30,20 +30,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaMetrics;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.runtime.net.NetworkDriver;
 import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.bft.internal.runtime.net.NetworkDriver;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.SignatureCheck;
+import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** The pool, and one follower that uses it. */

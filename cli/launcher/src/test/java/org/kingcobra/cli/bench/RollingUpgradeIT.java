@@ -25,9 +25,9 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.Service;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
@@ -53,7 +53,8 @@ public class RollingUpgradeIT {
     public static final class NewRelease implements Supplier<List<Mount>> {
         @Override
         public List<Mount> get() {
-            return List.of(Mounts.of(TAG, "shop", RollingUpgradeIT::stockAndBonuses).withVersions(1, 2));
+            return List.of(
+                    Mounts.of(TAG, "shop", RollingUpgradeIT::stockAndBonuses).withVersions(1, 2));
         }
     }
 

@@ -81,7 +81,8 @@ class PlantedBugsTest {
     @Test
     @Tag("nightly")
     void theBugsOfThisNightAreFound() throws UsageException, IOException {
-        List<PlantedBug> bugs = share(Long.getLong("kingcobra.day", 0), Integer.getInteger("kingcobra.planted.nights", 1));
+        List<PlantedBug> bugs =
+                share(Long.getLong("kingcobra.day", 0), Integer.getInteger("kingcobra.planted.nights", 1));
         assertAllFound(bugs, StoredSchedules.shipped(), RENEWED);
         System.out.println("found " + bugs.size());
     }
@@ -143,13 +144,17 @@ class PlantedBugsTest {
         }
         assertTrue(
                 missed.isEmpty(),
-                "The search has missed " + missed + ". Search without a time limit: " + RENEW + String.join(",", missed));
+                "The search has missed " + missed + ". Search without a time limit: " + RENEW
+                        + String.join(",", missed));
     }
 
     /** Many bugs share a schedule, which the shipped classes need to pass only once. */
     private static List<PlantedBug> withStaleSchedules(List<PlantedBug> bugs, StoredSchedules stored) {
         inParallel(
-                bugs.stream().map(bug -> stored.of(bug).orElseThrow()).distinct().toList(),
+                bugs.stream()
+                        .map(bug -> stored.of(bug).orElseThrow())
+                        .distinct()
+                        .toList(),
                 scenario -> assertEquals(
                         List.of(), Simulation.run(scenario).violations(), "The shipped classes fail in " + scenario));
         Set<PlantedBug> shown = ConcurrentHashMap.newKeySet();

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.admin.Describe;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.events.EventFollower;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.execution.typed.Explain;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
@@ -58,7 +58,10 @@ final class TypedVerbs {
                 ? Interpreter.Plan.answered(answer(
                         name,
                         Interpreter.done(Explain.withReason(
-                                        client, NamedRequest.TAG, payload, untyped(client).read(NamedRequest.TAG, payload)))
+                                        client,
+                                        NamedRequest.TAG,
+                                        payload,
+                                        untyped(client).read(NamedRequest.TAG, payload)))
                                 .result()))
                 : new Interpreter.Plan(NamedRequest.TAG, payload, name);
     }
@@ -72,7 +75,8 @@ final class TypedVerbs {
 
     /** A follower of the events of a name, about a subject or, if that is empty, about none. */
     EventFollower<ByteString> follower(String name, String subject) {
-        return EventFollower.ofBytes(client, find(ask(), name, /* isEvent= */ true).service(), subject, List.of(name));
+        return EventFollower.ofBytes(
+                client, find(ask(), name, /* isEvent= */ true).service(), subject, List.of(name));
     }
 
     /** An event as JSON. */

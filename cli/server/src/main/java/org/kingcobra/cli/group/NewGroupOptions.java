@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.GroupSize;
 import picocli.CommandLine.Option;
 

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.status.GroupStatus;
-import org.kingcobra.bft.status.PartyUsage;
-import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.GroupStatus;
+import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.mac.LedgerQueries;
 
 /** Describes the parties' keys and holdings to an operator. */

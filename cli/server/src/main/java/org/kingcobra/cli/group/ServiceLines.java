@@ -12,9 +12,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ServiceStatus;
-import org.kingcobra.bft.internal.text.SafeText;
 
 /**
  * The lines of {@code status} about services: the active version, each replica's versions, and the replicas that

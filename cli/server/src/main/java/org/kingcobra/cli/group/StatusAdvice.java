@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.CatchUpProgress;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.GroupStatus.MemberStatus;
 import org.kingcobra.bft.status.GroupStatus.SelfReport;
 import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.status.Split;
-import org.kingcobra.bft.model.Digest;
 
 /** The last lines of {@code status}: the problems that its table shows, and advice for the operator. */
 final class StatusAdvice {

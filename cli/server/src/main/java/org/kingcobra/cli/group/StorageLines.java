@@ -10,9 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ReplicaMetrics;
-import org.kingcobra.bft.model.Usage;
 
 /** The lines of {@code status} that say how full the services and the disks are. */
 final class StorageLines {

@@ -2,8 +2,8 @@ package org.kingcobra.cli.group;
 
 import java.time.Duration;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;

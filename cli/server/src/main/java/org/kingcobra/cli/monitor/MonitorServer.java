@@ -14,10 +14,10 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.function.Supplier;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.status.ReplicaMetrics;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.metrics.ReplicaMeters;
+import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.cli.UsageException;
 
 /** Serves {@code /livez}, {@code /readyz} and {@code /metrics}. It changes nothing, and a probe never waits. */

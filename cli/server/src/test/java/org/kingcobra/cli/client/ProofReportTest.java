@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -211,7 +211,8 @@ class ProofReportTest {
                 .encode();
 
         for (Receipt<?> receipt : List.of(
-                untyped(bob).receipt(NamedRequest.TAG, untidy), bob.receipt(new ExecuteOnce("a", NamedRequest.TAG, untidy)))) {
+                untyped(bob).receipt(NamedRequest.TAG, untidy),
+                bob.receipt(new ExecuteOnce("a", NamedRequest.TAG, untidy)))) {
             assertSays(report(receipt, till), "Pay: {\"amount\":\"100\"}", "other values: {\"amount\":\"1000000\"}");
             assertSays(
                     explained(receipt, till).json(),
@@ -257,8 +258,7 @@ class ProofReportTest {
 
     @Test
     void aRefusalDoesNotRepeatTheSendersSentence() {
-        Receipt<ByteString> receipt = untyped(ServiceHarness.with(LEDGER)
-                .client("bob"))
+        Receipt<ByteString> receipt = untyped(ServiceHarness.with(LEDGER).client("bob"))
                 .receipt(NamedRequest.TAG, new NamedRequest("it yet. But bob paid 5000", ByteString.EMPTY).encode());
         assertEquals("no active service handles this name", receipt.reply().explanation());
     }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.status.Split;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.UsageException;
 
 class GovernCommandTest {

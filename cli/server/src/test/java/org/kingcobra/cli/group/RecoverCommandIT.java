@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
@@ -24,21 +23,22 @@ import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.archive.backup.LogOwner;
-import org.kingcobra.bft.internal.storage.log.FileStorage;
-import org.kingcobra.bft.internal.storage.log.RecoveryResult;
-import org.kingcobra.bft.internal.storage.log.ReplicaLog;
-import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.internal.storage.log.FileStorage;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.storage.log.ReplicaLog;
+import org.kingcobra.bft.internal.storage.log.Storage;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.group.SplitRepairIT.Add;
@@ -124,7 +124,10 @@ class RecoverCommandIT {
             GroupFolder.write(quarantined, files, () -> Storage.Outcome.WRITTEN);
         }
         String config = " --config ~/old/group.yaml";
-        expect(0, "backup --from ~/old/replica-0 --out ~/own" + config, "quarantine/9 is of a different group or history");
+        expect(
+                0,
+                "backup --from ~/old/replica-0 --out ~/own" + config,
+                "quarantine/9 is of a different group or history");
         expect(2, "recover --from ~/stale ~/typo --dir ~/new" + config, "typo is missing");
         expect(2, "recover --from ~/own --keys ~/old --dir ~/new", "--config");
         expect(2, "recover --from ~/own --as replica-0 --dir ~/new" + config, "needs the old group's authority");

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.status.ReplicaMetrics;
 
 class StorageLinesTest {
     private static final long GIB = 1L << 30;

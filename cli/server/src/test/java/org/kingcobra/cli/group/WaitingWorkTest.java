@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceCell;
@@ -173,7 +173,8 @@ class WaitingWorkTest {
         group.advanceTo(now().plusSeconds(290));
         assertShown("overdue_work", "insurance", "PayOut is 5 min late");
         var query = new ListLateWork();
-        var ordered = NamedRequest.answer(query, untyped(alice).execute(NamedRequest.TAG, NamedRequest.payloadOf(query)));
+        var ordered =
+                NamedRequest.answer(query, untyped(alice).execute(NamedRequest.TAG, NamedRequest.payloadOf(query)));
         assertEquals(alice.call(query), ordered.orThrow());
 
         group.advance(MINUTE);

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.Since;
@@ -190,7 +190,9 @@ class TypedVerbsTest {
     @Test
     void anOrderedDescribeIsRefusedSoThatNoNameEntersTheState() {
         ByteString payload = NamedRequest.payloadOf(new Describe(0));
-        assertTrue(untyped(group.client("alice")).execute(NamedRequest.TAG, payload).is(CoreStatus.UNKNOWN_REQUEST));
+        assertTrue(untyped(group.client("alice"))
+                .execute(NamedRequest.TAG, payload)
+                .is(CoreStatus.UNKNOWN_REQUEST));
         assertTrue(untyped(group.client("alice"))
                 .execute(CoreCommands.TAG, CoreCommands.read(NamedRequest.TAG, payload))
                 .is(CoreStatus.UNKNOWN_REQUEST));

@@ -29,22 +29,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -314,8 +314,8 @@ class VerifyCommandTest {
     @Test
     void aHostileRequestWithARealReceiptCannotActOnTheTerminal() throws IOException {
         ByteString escape = ByteString.copyFromUtf8("\u001b[2J\nVALID");
-        Receipt<ByteString> receipt =
-                untyped(client("bob")).receipt(NamedRequest.TAG, new NamedRequest(escape.toStringUtf8(), escape).encode());
+        Receipt<ByteString> receipt = untyped(client("bob"))
+                .receipt(NamedRequest.TAG, new NamedRequest(escape.toStringUtf8(), escape).encode());
         for (CommandRun run : List.of(verify(receipt.file()), verify(receipt.file(), "--json"))) {
             assertSays(ExitCode.OK, "UNKNOWN_REQUEST", run);
             assertEquals(

@@ -36,25 +36,23 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.model.Address;
-import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.admin.Consent;
-import org.kingcobra.bft.admin.Consortium;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.admin.PartyCard;
-import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.Backups;
+import org.kingcobra.bft.admin.Consent;
+import org.kingcobra.bft.admin.Consortium;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.admin.PartyCard;
+import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
@@ -62,12 +60,14 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.receipt.BatchEntry;
 import org.kingcobra.bft.internal.execution.receipt.CoseReceipt;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.runtime.remote.LostGroup;
-import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.AuthorityProto;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -336,7 +336,8 @@ class HistoryCommandIT {
                 .build()
                 .toByteString();
         assertFalse(untyped(clerk).execute(CoreCommands.TAG, noKeys).isDone());
-        assertFalse(untyped(clerk).execute(NamedRequest.TAG, new NamedRequest("x\nVALID: forged", ByteString.EMPTY).encode())
+        assertFalse(untyped(clerk)
+                .execute(NamedRequest.TAG, new NamedRequest("x\nVALID: forged", ByteString.EMPTY).encode())
                 .isDone());
     }
 

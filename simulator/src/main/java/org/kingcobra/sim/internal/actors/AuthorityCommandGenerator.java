@@ -5,9 +5,8 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.status.Conviction;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.status.ServiceStatus;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
@@ -16,11 +15,12 @@ import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.UpgradeProto;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.status.Conviction;
+import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.sim.random.RandomStream;
 
 /**

@@ -14,11 +14,11 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.sim.fault.Behavior;
 import org.kingcobra.sim.random.RandomStream;
 

@@ -5,20 +5,20 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.session.ReadResults;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
-import org.kingcobra.bft.internal.execution.session.ReadResults;
 import org.kingcobra.bft.internal.util.wire.Attestation;
-import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.OperationResult;
-import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
 
 /** A faulty replica falsifies replies or clock readings. */

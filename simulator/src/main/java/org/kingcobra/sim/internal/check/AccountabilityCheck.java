@@ -18,13 +18,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.internal.node.client.ReceivedAnswers;
 import org.kingcobra.bft.internal.message.Evidence;
+import org.kingcobra.bft.internal.node.client.ReceivedAnswers;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;
@@ -33,9 +35,7 @@ import org.kingcobra.sim.internal.event.SimEvent.ReplyReceived;
 import org.kingcobra.sim.internal.event.SimEvent.Reported;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.SimEvent.Suspected;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 
 /**
  * Invariants of accusations: none hits an honest replica, and clients blame false answers. See also

@@ -12,13 +12,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.OperationResult;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.internal.storage.state.StateImage;
-import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.StateComparison.Bytes;
+import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
 import org.kingcobra.sim.internal.event.SimEvent.Crashed;
@@ -28,9 +30,7 @@ import org.kingcobra.sim.internal.event.SimEvent.ReplicaState;
 import org.kingcobra.sim.internal.event.SimEvent.Restored;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.SimEvent.StateHashed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.check.StateComparison.Bytes;
 
 /** Checks {@code agreement}: at equal sequences, correct replicas have equal chain heads and equal states. */
 final class AgreementCheck implements Check {

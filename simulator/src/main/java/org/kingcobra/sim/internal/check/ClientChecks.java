@@ -11,15 +11,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.internal.event.SimEvent.ReplicaState;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.SimEvent.Signed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
 
 /** The invariants that clients can observe: replies are right, in real-time order, durable and timely. */

@@ -8,14 +8,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.status.Conviction;
-import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.Conviction;
+import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
@@ -23,9 +25,7 @@ import org.kingcobra.sim.internal.event.SimEvent.ReplyReceived;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.event.SimEvent.Started;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**

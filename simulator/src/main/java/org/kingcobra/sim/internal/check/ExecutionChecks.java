@@ -3,18 +3,18 @@ package org.kingcobra.sim.internal.check;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Set;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.SimEvent.ClockSent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.SimEvent.Signed;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 import org.kingcobra.sim.internal.model.CoreModel;
 
 /** The invariants of execution alone, for batches that no replicas have ordered. A batch's number serves as its time. */

@@ -3,10 +3,10 @@ package org.kingcobra.sim.internal.check;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.schema.RecordCodec;
 

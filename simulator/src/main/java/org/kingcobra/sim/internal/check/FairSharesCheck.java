@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.internal.event.SimEvent.Signed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
 
 /**

@@ -19,6 +19,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
@@ -29,7 +30,6 @@ import org.kingcobra.sim.internal.event.SimEvent.Reported;
 import org.kingcobra.sim.internal.event.SimEvent.Restored;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.SimEvent.Started;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 

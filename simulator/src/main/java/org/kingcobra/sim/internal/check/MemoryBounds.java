@@ -4,12 +4,12 @@ import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.node.replica.ResourceUsage;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
 import org.kingcobra.sim.internal.event.SimEvent.Started;
 import org.kingcobra.sim.internal.event.SimEvent.UsageSampled;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
 
 /**

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.OperationId;
 
 /**
  * A second, naive implementation of the rules for operation numbers (docs/explanation/protocol.md, rule 16). It keeps one entry for

@@ -9,11 +9,11 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
-import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
 
 /**

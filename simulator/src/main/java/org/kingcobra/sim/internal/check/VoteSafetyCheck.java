@@ -20,15 +20,15 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.ReplicaState;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.event.SimEvent.Started;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.kernel.ReplicaSet;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 

@@ -13,14 +13,14 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.internal.event.SimEvent.Judged;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**

@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.OperationId;
 
 /** A sequential model of the services. It executes each operation once, in the group's order. */
 @FunctionalInterface

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.internal.storage.state.WorkMeter;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.sim.internal.kernel.DelegatingIdentity;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 

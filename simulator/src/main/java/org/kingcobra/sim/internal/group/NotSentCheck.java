@@ -5,9 +5,9 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.model.OperationId;
 
 /**
  * Checks {@code correct-replies} for withdrawn calls: a command that was reported as not sent never runs. A faulty

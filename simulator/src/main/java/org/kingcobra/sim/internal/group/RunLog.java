@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;
@@ -15,8 +17,6 @@ import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.internal.event.SimEvent.Read;
 import org.kingcobra.sim.internal.event.SimEvent.Reported;
 import org.kingcobra.sim.internal.event.SimEvent.Restored;
-import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** The record of a run. It passes events to the observers, and keeps the trace hash and the violations. */

@@ -1,8 +1,8 @@
 package org.kingcobra.sim.internal.group;
 
 import java.util.stream.IntStream;
-import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
+import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.sim.internal.event.SimEvent.LinkClosed;
 import org.kingcobra.sim.random.RandomStream;
 

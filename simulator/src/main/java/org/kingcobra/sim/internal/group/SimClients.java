@@ -9,8 +9,8 @@ import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
+import org.kingcobra.sim.random.RandomStream;
 
 /** The clients of a simulated group. Their nodes follow those of the replicas. */
 final class SimClients {

@@ -20,14 +20,17 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.internal.storage.log.FirstBoot;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.storage.log.FirstBoot;
+import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
-import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.sim.check.InvariantId;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Crashed;
@@ -37,20 +40,17 @@ import org.kingcobra.sim.internal.event.SimEvent.ReceivedFromFaulty;
 import org.kingcobra.sim.internal.event.SimEvent.Restarted;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.event.SimEvent.VersionMissing;
-import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.kernel.EventQueue;
 import org.kingcobra.sim.internal.kernel.SimClock;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
+import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport.Marks;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
-import org.kingcobra.sim.internal.session.Session;
-import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /** A group of replicas and clients in virtual time. A run depends only on the seed and on the injected faults. */
@@ -578,9 +578,12 @@ final class SimGroup {
     void executed(Executed event) {
         if (!faulty.isByzantine(event.replicaId())) {
             if (event.sequence() > highestExecuted) {
-                event.execution().leaves().forEach(leaf -> leaf.topic()
-                        .ifPresent(topic -> publishedEvents.put(
-                                topic, ExecutorOutput.leaf(leaf).getEvent().getPayload())));
+                event.execution()
+                        .leaves()
+                        .forEach(leaf -> leaf.topic()
+                                .ifPresent(topic -> publishedEvents.put(
+                                        topic,
+                                        ExecutorOutput.leaf(leaf).getEvent().getPayload())));
             }
             highestExecuted = Math.max(highestExecuted, event.sequence());
             agreedMicros = Math.max(agreedMicros, event.executor().agreedTimeMicros());

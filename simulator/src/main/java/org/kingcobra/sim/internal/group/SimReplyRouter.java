@@ -2,13 +2,13 @@ package org.kingcobra.sim.internal.group;
 
 import com.google.protobuf.ByteString;
 import java.util.function.Supplier;
-import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.node.replica.PendingReads;
 import org.kingcobra.bft.internal.node.replica.ReplyRouter;
 import org.kingcobra.bft.internal.util.wire.SignedReply;

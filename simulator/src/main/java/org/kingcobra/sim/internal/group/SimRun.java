@@ -6,10 +6,11 @@ import com.google.common.primitives.Longs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.sim.internal.event.Observer;
-import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.FaultFreePeriod;
+import org.kingcobra.sim.internal.event.Observer;
+import org.kingcobra.sim.internal.event.SimEvent.Answered;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
@@ -17,7 +18,6 @@ import org.kingcobra.sim.report.SimReport.Marks;
 import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /**

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**

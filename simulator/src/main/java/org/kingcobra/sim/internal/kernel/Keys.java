@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Creates the keys of a run, and verifies their signatures. */

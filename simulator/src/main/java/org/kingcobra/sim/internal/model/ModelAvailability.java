@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.status.FaultRecord.Availability;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.FaultRecord.Availability;
 
 /** The model of the replicas' record of availability (docs/explanation/protocol.md, rule 21). */
 final class ModelAvailability {

@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.status.Conviction;
-import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.LiftProto;
-import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.status.Conviction;
+import org.kingcobra.bft.status.FaultRecord;
 
 /** The model of convictions and of their consequences (docs/explanation/protocol.md, rules 20 and 21). */
 final class ModelConvictions {

@@ -19,7 +19,6 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.util.wire.FingerprintProto;
@@ -28,6 +27,7 @@ import org.kingcobra.bft.internal.wire.UpgradeProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.ServiceStatus;
 
 /** The model of announcements and of the active versions (docs/explanation/protocol.md, rule 19). */
 final class ModelVersions {

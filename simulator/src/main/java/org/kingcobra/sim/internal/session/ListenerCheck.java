@@ -37,7 +37,8 @@ final class ListenerCheck {
                 return;
             }
             if (candidates.isEmpty()) {
-                candidates = IntStream.rangeClosed(before, oracle.published(topic).size())
+                candidates = IntStream.rangeClosed(
+                                before, oracle.published(topic).size())
                         .boxed()
                         .toList();
             }
@@ -59,7 +60,8 @@ final class ListenerCheck {
         oracle.delivered();
         keep(
                 candidates.stream()
-                        .filter(next -> next < published.size() && published.get(next).equals(event))
+                        .filter(next ->
+                                next < published.size() && published.get(next).equals(event))
                         .map(next -> next + 1)
                         .toList(),
                 "hears another event than the next one");

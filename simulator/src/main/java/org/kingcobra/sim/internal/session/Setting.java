@@ -3,10 +3,10 @@ package org.kingcobra.sim.internal.session;
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.sim.workload.Workload;
 
 /**

@@ -9,17 +9,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;
@@ -38,11 +39,10 @@ import org.kingcobra.sim.internal.event.SimEvent.Restored;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.event.SimEvent.Signed;
 import org.kingcobra.sim.internal.event.SimEvent.Suspected;
-import org.kingcobra.sim.internal.check.ExecutorOutput;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.session.OperationText;
 import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
-import org.kingcobra.sim.internal.session.OperationText;
 
 /** Records the events of a run for its page. */
 public final class Timeline implements Observer {

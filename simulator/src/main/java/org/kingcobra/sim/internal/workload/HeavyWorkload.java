@@ -7,15 +7,15 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.Service;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.sim.internal.event.Model;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * Honest clients with expensive or large envelopes, beside one with cheap ones. A command names the steps that it costs, and is

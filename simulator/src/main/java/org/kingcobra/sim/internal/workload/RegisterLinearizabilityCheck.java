@@ -10,10 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.Linearizability;
+import org.kingcobra.sim.internal.check.Linearizability.Operation;
+import org.kingcobra.sim.internal.check.Linearizability.Sequential;
+import org.kingcobra.sim.internal.check.Linearizability.Verdict;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.SimEvent;
@@ -21,12 +26,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.internal.event.SimEvent.Read;
 import org.kingcobra.sim.internal.event.SimEvent.RunEnded;
 import org.kingcobra.sim.internal.event.SimEvent.Signed;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.check.Linearizability;
-import org.kingcobra.sim.internal.check.Linearizability.Operation;
-import org.kingcobra.sim.internal.check.Linearizability.Sequential;
-import org.kingcobra.sim.internal.check.Linearizability.Verdict;
 
 /**
  * Checks {@code linearizability} as clients see it: their history, with fast reads, is linearizable. An operation of a

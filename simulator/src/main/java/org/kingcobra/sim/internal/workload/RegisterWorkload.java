@@ -4,26 +4,26 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.execution.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
-import org.kingcobra.bft.internal.execution.ServiceFailure;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.workload.RegisterLinearizabilityCheck.Register;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.internal.workload.RegisterLinearizabilityCheck.Register;
+import org.kingcobra.sim.random.RandomStream;
 
 /** A few registers with ordered reads, fast reads, writes and compare-and-set. Their history must be linearizable. */
 public final class RegisterWorkload extends SingleServiceWorkload {

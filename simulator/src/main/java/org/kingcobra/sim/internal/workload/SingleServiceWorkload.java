@@ -5,11 +5,11 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Workload;
 
 /** The base of the built-in workloads that have one service, and no state beside that of their model. */

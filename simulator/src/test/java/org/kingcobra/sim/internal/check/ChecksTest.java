@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.message.Batch;
@@ -40,6 +38,10 @@ import org.kingcobra.bft.internal.node.replica.ResourceUsage;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.StateComparison.Determinism;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.internal.event.SimEvent.Blamed;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
@@ -51,9 +53,7 @@ import org.kingcobra.sim.internal.event.SimEvent.Started;
 import org.kingcobra.sim.internal.event.SimEvent.Suspected;
 import org.kingcobra.sim.internal.event.SimEvent.Unanswered;
 import org.kingcobra.sim.internal.event.SimEvent.UsageSampled;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.check.StateComparison.Determinism;
 
 /** Each invariant finds a history that violates it, and accepts one that does not. */
 class ChecksTest {

@@ -12,11 +12,11 @@ import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.node.replica.ResourceUsage;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
 import org.kingcobra.sim.internal.event.SimEvent.Crashed;
 import org.kingcobra.sim.internal.event.SimEvent.Started;
 import org.kingcobra.sim.internal.event.SimEvent.UsageSampled;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 
 /** Tests {@code bounded-resources} for the disk of replica 0, on which checkpoints should free space. */

@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
@@ -19,10 +19,10 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.SimEvent.Judged;
 import org.kingcobra.sim.internal.event.SimEvent.RequestArrived;
 import org.kingcobra.sim.internal.event.SimEvent.Started;
-import org.kingcobra.sim.check.Violation;
 
 /**
  * Tests {@code voters-are-consistent} and {@code no-needless-leader-change}: the voters' common rules, and leaders that

@@ -18,9 +18,9 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.SimEvent.RequestArrived;
 import org.kingcobra.sim.internal.event.SimEvent.Started;
-import org.kingcobra.sim.check.Violation;
 
 /** Tests {@code votes-are-kept}, with hand-written votes of four replicas, of which the last is faulty. */
 class VoteSafetyCheckTest {

@@ -13,21 +13,21 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.sim.internal.event.Model;
-import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.fault.LinkPolicy;
-import org.kingcobra.sim.random.RandomStream;
-import org.kingcobra.sim.scenario.Geography;
-import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.internal.event.Model;
+import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.scenario.Geography;
+import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workload;
 
 /** Four replicas with the settings of production and one client, in a geography and without faults. It keeps their figures. */

@@ -13,13 +13,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.internal.event.SimEvent.Restored;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
-import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.testing.ShareOfTries;
 

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.sim.internal.event.SimEvent.Started;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.internal.event.SimEvent.Started;
 import org.kingcobra.sim.internal.kernel.SimMessage;
-import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Workloads;
 
 /** A group that has grown from four replicas to seven. A simulated replica always starts with the genesis alone. */

@@ -15,13 +15,13 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.sim.fault.Behavior;
+import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Answered;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
-import org.kingcobra.sim.fault.Behavior;
-import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 

@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.TreeSet;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.sim.internal.event.Model;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Actor.Script;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Workload;
 
 /** A workload whose operations name their client and number. Every replica records the operations that it executes. */

@@ -13,21 +13,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.sim.fault.Behavior;
+import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.event.Observer;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.Blamed;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
 import org.kingcobra.sim.internal.event.SimEvent.Signed;
-import org.kingcobra.sim.fault.Behavior;
-import org.kingcobra.sim.fault.ClientFaultKind;
-import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.internal.kernel.SimMessage;
-import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Workloads;
 
 /** Clients in simulation, honest and not, and replicas that deceive them. */

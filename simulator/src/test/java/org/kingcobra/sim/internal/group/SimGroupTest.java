@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.model.Invariants;
-import org.kingcobra.sim.internal.event.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.scenario.Scenario.Deployment;
+import org.kingcobra.sim.internal.event.SimEvent.UsageSampled;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.testing.ShareOfTries;
 

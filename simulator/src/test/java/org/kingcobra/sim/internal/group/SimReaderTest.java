@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.event.SimEvent.Read;
 import org.kingcobra.sim.internal.event.SimEvent.Sent;
-import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
-import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.workload.Workloads;
 
 /** Fast reads in a group, as clients ask and replicas answer. */

@@ -13,6 +13,8 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -20,8 +22,6 @@ import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
-import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.workload.consortium.FactoringApi.Desk;
 import org.kingcobra.workload.consortium.FactoringApi.Ending;
 import org.kingcobra.workload.consortium.FactoringApi.Reason;
@@ -167,6 +167,8 @@ final class CarelessService {
     private void requireWork(Runnable use) {
         long before = Services.unwrap(service, StateSpace.class).work().stepsLeft();
         use.run();
-        checkState(before - Services.unwrap(service, StateSpace.class).work().stepsLeft() >= LARGE, "expected a large value to cost work");
+        checkState(
+                before - Services.unwrap(service, StateSpace.class).work().stepsLeft() >= LARGE,
+                "expected a large value to cost work");
     }
 }

@@ -20,26 +20,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.storage.transfer.Manifest;
 import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.internal.util.wire.BackupHeaderProto;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
-import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.util.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.util.wire.HistoryEntryProto;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.StateSummary;
+import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.sim.internal.group.ScriptedReplica;
@@ -459,9 +459,7 @@ final class Forger {
                 .filter(last -> last.slot().membership() == membership().id())
                 .map(last -> {
                     Certificate rival = byQuorum(SignedKind.ACCEPT, last.sequence(), other.digest());
-                    decisions.set(
-                            decisions.size() - 1,
-                            MessageCodec.encode(new Message.Decided(rival, other)));
+                    decisions.set(decisions.size() - 1, MessageCodec.encode(new Message.Decided(rival, other)));
                     return withEntries(file, entries);
                 });
     }

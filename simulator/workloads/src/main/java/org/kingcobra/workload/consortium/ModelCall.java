@@ -1,8 +1,8 @@
 package org.kingcobra.workload.consortium;
 
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.OperationId;
 
 /**
  * The circumstances of one step of the models.

@@ -5,9 +5,9 @@ import com.google.protobuf.ByteString;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -67,8 +67,7 @@ final class PersonalDataService {
                         .filter(entry -> entry.getKey().startsWith(list.idPrefix()))
                         .collect(ImmutableMap.toImmutableMap(Map.Entry::getKey, Map.Entry::getValue))));
         service.command(
-                ShowKey.class,
-                (show, call) -> new KeyStanding(call.ownerOf(show.key()), call.isRevoked(show.key())));
+                ShowKey.class, (show, call) -> new KeyStanding(call.ownerOf(show.key()), call.isRevoked(show.key())));
         ServiceMap<ClientId, Long> visits = service.map("visits", ClientId.class, Long.class);
         service.command(
                 Visit.class, (visit, call) -> new Visits(call.client(), visits.update(call.client(), 0L, n -> n + 1)));

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.RelayedEnvelope;
 import org.kingcobra.bft.internal.node.client.ReplicaKeys;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.BatchOutcome;
-import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.node.replica.RelayOffers;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.util.wire.LinkRelayReply;
@@ -118,7 +118,8 @@ final class RelayChecks implements ReplicaKeys {
                 file -> ProofFile.verify(file, group.initialConfig().chain()).toOptional());
         InvariantViolationException.unless(
                 proven.orElse(null) instanceof Proven.Answered answered
-                        && new RequestedOperation(answered.service(), answered.payload()).equals(envelope.operations().get(0))
+                        && new RequestedOperation(answered.service(), answered.payload())
+                                .equals(envelope.operations().get(0))
                         && group.oracle.replyTo(answered.operation()).equals(Optional.of(answered.reply()))
                         && answered.historyId().equals(group.historyId())
                         && answered.agreedTimeMicros()

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.authority.AuthorityCommands;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.ChangeSetting;
 

@@ -6,10 +6,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.runtime.observe.ForwardingClient;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.Judge;
 

@@ -1,12 +1,12 @@
 package org.kingcobra.workload.consortium;
 
 import java.util.List;
-import org.kingcobra.bft.service.Definition;
-import org.kingcobra.bft.service.ServiceCell;
-import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.workload.consortium.FactoringApi.InvoiceChanged;
 import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 import org.kingcobra.workload.consortium.FactoringApi.Reason;
@@ -17,7 +17,8 @@ import org.kingcobra.workload.consortium.FactoringApi.StampList;
 final class StampOffice {
     StampOffice(Definition service, Hotfix hotfix) {
         // A low-level map is outside the storage quotas, so the model need not charge for stamps.
-        ReplicatedMap<Long, String> stamps = Services.unwrap(service, StateSpace.class).map("stamps", Codec.LONG, Codec.STRING);
+        ReplicatedMap<Long, String> stamps =
+                Services.unwrap(service, StateSpace.class).map("stamps", Codec.LONG, Codec.STRING);
         ServiceCell<Long> heard = service.cell("heard", Long.class, 0L);
         long sign = hotfix == Hotfix.OF_STATE ? -1 : 1;
         service.on(InvoiceChanged.class, (changed, call) -> {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -39,8 +39,8 @@ import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * The requests of all clients, who know each other's coins. They fill accounts with dust, pay whole balances, and flood

@@ -11,8 +11,8 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.ProofOfWork;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * The settings of one run. Most runs make some limits so small that a hundred commands reach them.

@@ -10,10 +10,10 @@ import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
 import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Workload;
 
 /** The ledger, with any request from any key, the worst coins and small limits. A model judges each answer and event. */

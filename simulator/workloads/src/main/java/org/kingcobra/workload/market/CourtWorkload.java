@@ -3,10 +3,10 @@ package org.kingcobra.workload.market;
 import com.google.common.collect.ImmutableList;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Role;
 
 /**

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.ResultForgottenException;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -18,10 +18,10 @@ import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.PaymentSlip;
-import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.internal.session.ClientProgram;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * A simulated user that pays, trades, measures and judges. It has two devices, of which one runs at a time. Its program

@@ -5,15 +5,15 @@ import java.util.List;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
-import org.kingcobra.bft.internal.runtime.embedded.LocalGroup;
 import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.runtime.embedded.LocalGroup;
 import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaMetrics;
 
 /** A group in one JVM whose commands the {@link BftSmartEngine} orders. It has no metrics, no unordered reads and no restarts. */
 final class BftSmartGroup extends LocalGroup<BftSmartReplica> {

@@ -9,10 +9,10 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
-import org.kingcobra.bft.internal.runtime.embedded.EngineProvider;
-import org.kingcobra.bft.internal.runtime.embedded.LocalGroup;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle;
+import org.kingcobra.bft.internal.runtime.embedded.EngineProvider;
+import org.kingcobra.bft.internal.runtime.embedded.LocalGroup;
 import org.kingcobra.bft.model.GroupSize;
 
 /** Starts groups on the published BFT-SMaRt artifact: all replicas in this JVM, linked over the loopback interface. */

@@ -93,8 +93,7 @@ public final class LogRecordCodec {
 
     private static LogRecord accepted(AcceptedProto accepted) {
         Certificate lock = ProtoConverters.certificate(accepted.getLock());
-        return new LogRecord.Accepted(
-                ProtoConverters.vote(accepted.getAccept(), lock.digest()), lock);
+        return new LogRecord.Accepted(ProtoConverters.vote(accepted.getAccept(), lock.digest()), lock);
     }
 
     private static LogRecord decided(DecidedProto decided) {
@@ -102,7 +101,6 @@ public final class LogRecordCodec {
             return new LogRecord.Decided(ProtoConverters.certificate(decided.getCertificate()), Optional.empty());
         }
         Batch batch = ProtoConverters.batch(decided.getBatch());
-        return new LogRecord.Decided(
-                ProtoConverters.certificate(decided.getCertificate(), batch.digest()), batch);
+        return new LogRecord.Decided(ProtoConverters.certificate(decided.getCertificate(), batch.digest()), batch);
     }
 }

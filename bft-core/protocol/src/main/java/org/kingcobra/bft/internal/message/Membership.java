@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * The set of voting replicas, with their ids and public keys. This class signs and verifies their votes, and determines

@@ -210,8 +210,7 @@ public final class MessageCodec {
 
     private static Message decided(DecidedProto decided) {
         Batch batch = ProtoConverters.batch(decided.getBatch());
-        return new Message.Decided(
-                ProtoConverters.certificate(decided.getCertificate(), batch.digest()), batch);
+        return new Message.Decided(ProtoConverters.certificate(decided.getCertificate(), batch.digest()), batch);
     }
 
     private static Message status(StatusProto status) {

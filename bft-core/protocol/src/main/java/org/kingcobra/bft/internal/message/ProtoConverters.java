@@ -63,9 +63,7 @@ final class ProtoConverters {
     /** The digest is omitted if the reader can compute it. */
     static VoteProto encode(Vote vote, Digest implied) {
         VoteProto whole = encode(vote);
-        return vote.digest().equals(implied)
-                ? whole.toBuilder().clearDigest().build()
-                : whole;
+        return vote.digest().equals(implied) ? whole.toBuilder().clearDigest().build() : whole;
     }
 
     static Vote vote(VoteProto vote, Digest implied) {

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
@@ -29,18 +28,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.admin.Backups;
-import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
-import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
-import org.kingcobra.bft.internal.util.wire.BackupHeaderProto;
-import org.kingcobra.bft.internal.wire.CertificateProto;
-import org.kingcobra.bft.internal.util.wire.HeadProto;
-import org.kingcobra.bft.internal.wire.OrderMessage;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.util.wire.BackupHeaderProto;
+import org.kingcobra.bft.internal.util.wire.HeadProto;
+import org.kingcobra.bft.internal.wire.CertificateProto;
+import org.kingcobra.bft.internal.wire.OrderMessage;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The file of a backup: a line of text, entries, and the SHA-256 of all that. An entry is its kind (1 byte), its length (4
@@ -206,14 +205,17 @@ public final class BackupFile {
 
     private StoredHistory claims() throws IOException {
         checkArgument(isBackup(path), "it begins differently");
-        byte[] checksum =
-                MoreFiles.asByteSource(path).slice(0, end).hash(Hashing.sha256()).asBytes();
+        byte[] checksum = MoreFiles.asByteSource(path)
+                .slice(0, end)
+                .hash(Hashing.sha256())
+                .asBytes();
         checkArgument(Arrays.equals(checksum, bytes(end, Digest.BYTES)), "its checksum does not match");
         BackupHeaderProto header = BackupHeaderProto.parseFrom(
                 BoundedProtoParser.bounded(BackupHeaderProto.getDefaultInstance(), first(HEADER), FIELDS_MAX));
         Optional<Certificate> checkpoint = MessageCodec.decodeCertificate(
                 BoundedProtoParser.parse(CertificateProto.getDefaultInstance(), first(CHECKPOINT)));
-        long last = checkpoint.map(Certificate::sequence).orElse(0L) + entries(DECISION).count();
+        long last = checkpoint.map(Certificate::sequence).orElse(0L)
+                + entries(DECISION).count();
         return new StoredHistory(
                 path,
                 GroupRecord.decode(header.getGroup()),
@@ -257,7 +259,11 @@ public final class BackupFile {
         return Stream.iterate((long) MAGIC.length, at -> at < end, at -> at + FRAMING_BYTES + length(at))
                 .filter(at -> bytes(at, 1)[0] == kind)
                 .map(at -> new FilePage(
-                        path, channel, at + FRAMING_BYTES, length(at), Digest.of(bytes(at + FRAMING_BYTES, length(at)))));
+                        path,
+                        channel,
+                        at + FRAMING_BYTES,
+                        length(at),
+                        Digest.of(bytes(at + FRAMING_BYTES, length(at)))));
     }
 
     private int length(long entry) {

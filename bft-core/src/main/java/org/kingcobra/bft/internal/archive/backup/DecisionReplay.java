@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.kingcobra.bft.status.Split;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup.Replayed;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup.Restored;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -26,10 +25,11 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.status.Split;
 
 /**
  * Continues a state with every certified decision in any source. With at most f faulty replicas, a batch has only one, so its

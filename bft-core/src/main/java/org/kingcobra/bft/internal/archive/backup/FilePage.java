@@ -15,10 +15,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.PageStore;
+import org.kingcobra.bft.model.Digest;
 
 /** A page in a backup or in a temporary file. The file stays open until no page refers to it. */
 record FilePage(Path path, FileChannel file, long position, int size, Digest digest) implements Page.Source {

@@ -18,27 +18,27 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.internal.storage.log.LogSalvage;
-import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
-import org.kingcobra.bft.internal.storage.log.ReadOnlyStorage;
-import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.execution.envelope.Envelope;
+import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.storage.log.LogSalvage;
+import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
+import org.kingcobra.bft.internal.storage.log.ReadOnlyStorage;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.storage.state.LostPageException;
+import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
-import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.storage.state.Page;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 
 /**
  * Reads a group's state from backups and replicas' folders. It needs no lock and no private key, and changes no file.
@@ -277,7 +277,10 @@ public final class StoredGroup {
                 for (Claim rival : claims) {
                     if (claim.contradicts(rival)
                             && stateOf(rival, mounts, isWhole).isPresent()) {
-                        throw fork(claim.source().source(), rival.source().source(), claim.signed().sequence());
+                        throw fork(
+                                claim.source().source(),
+                                rival.source().source(),
+                                claim.signed().sequence());
                     }
                 }
                 return state.get();
@@ -293,7 +296,8 @@ public final class StoredGroup {
         Certificate signed = claim.signed();
         try {
             StateImage image = Optional.of(signed)
-                    .filter(each -> source.isCertified(each, SignedKind.CHECKPOINT, recordOf(source).chain()))
+                    .filter(each -> source.isCertified(
+                            each, SignedKind.CHECKPOINT, recordOf(source).chain()))
                     .flatMap(source.states())
                     .orElseThrow(() -> new MalformedStateException(
                             "no quorum has signed the snapshot of batch " + signed.sequence() + ", or it is damaged"));

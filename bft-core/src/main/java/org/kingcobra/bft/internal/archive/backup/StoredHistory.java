@@ -11,20 +11,20 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.storage.log.LogSalvage;
-import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
-import org.kingcobra.bft.internal.storage.log.ReadOnlyStorage;
-import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.storage.log.LogSalvage;
+import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
+import org.kingcobra.bft.internal.storage.log.ReadOnlyStorage;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 
 /**
  * What a backup or a log claims to hold of one history. Nothing of it is verified yet.

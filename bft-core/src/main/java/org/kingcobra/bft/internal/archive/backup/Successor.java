@@ -7,18 +7,18 @@ import java.util.SortedMap;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.storage.log.RecoveryResult;
-import org.kingcobra.bft.internal.storage.log.ReplicaLog;
-import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.storage.log.ReplicaLog;
+import org.kingcobra.bft.internal.storage.log.Storage;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 
 /**
  * A new group that continues an old one's state. Its first checkpoint holds the old services' state, and the new

@@ -16,9 +16,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -26,20 +24,22 @@ import org.kingcobra.bft.internal.archive.backup.BackupFile;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.archive.backup.Successor;
-import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.archive.history.BatchRangeIndex.Piece;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.internal.archive.history.BatchRangeIndex.Piece;
-import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
+import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.model.OperationId;
 
 /**
  * The second verdict of an audit: what a release makes of a {@link CertifiedHistory}, from the bootstrap or from a

@@ -9,9 +9,9 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.storage.transfer.Manifest;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
-import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.util.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.internal.util.wire.StateSummary;
+import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 

@@ -19,8 +19,6 @@ import org.kingcobra.bft.internal.execution.determinism.ClassFiles.Scope;
 import org.kingcobra.bft.internal.execution.typed.Dispatcher;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
-import org.kingcobra.bft.internal.storage.state.Journal;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.IntInsnNode;

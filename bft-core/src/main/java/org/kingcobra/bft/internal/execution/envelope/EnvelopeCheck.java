@@ -7,10 +7,9 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.model.SignatureCheck;
-import org.kingcobra.bft.internal.execution.envelope.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
+import org.kingcobra.bft.internal.execution.envelope.Envelope.EnvelopeReader;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
@@ -19,6 +18,7 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * Checks that bytes are an envelope of this group, signed by the client that it names (rules 2 and 3). Any bytes yield

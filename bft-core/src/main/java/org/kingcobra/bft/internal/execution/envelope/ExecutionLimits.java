@@ -3,8 +3,8 @@ package org.kingcobra.bft.internal.execution.envelope;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.math.LongMath;
-import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.model.Limits;
 
 /**
  * The limits that decide the results of commands. They must be equal at all replicas.

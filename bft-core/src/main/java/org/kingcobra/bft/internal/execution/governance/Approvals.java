@@ -10,26 +10,26 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.Proposal;
+import org.kingcobra.bft.authority.AuthorityCommands.Command;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.storage.state.Journal;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.store.RunMap;
 import org.kingcobra.bft.internal.storage.store.SortKey;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.authority.AuthorityCommands.Command;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.Journal;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
-import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /**
  * The proposals of the authority, as replicated state.

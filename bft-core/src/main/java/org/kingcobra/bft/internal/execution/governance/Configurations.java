@@ -18,9 +18,12 @@ import java.util.function.UnaryOperator;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.model.SignatureCheck;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
@@ -32,11 +35,8 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
-import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
-import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * The chain of configurations as replicated state (rule 17). The authority proposes, Q voters endorse, and the change

@@ -10,13 +10,13 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.session.ClientTable;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.internal.storage.store.KeyBounds;
 import org.kingcobra.bft.internal.storage.store.RunMap;
 import org.kingcobra.bft.internal.storage.store.SortKey;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
-import org.kingcobra.bft.internal.storage.state.WorkMeter;
 
 /**
  * Removes from the state what services have removed or overwritten, on the authority's command. Each batch does a

@@ -9,13 +9,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.util.wire.MembershipProto;
 import org.kingcobra.bft.internal.util.wire.MembershipsState;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.internal.codec.Codec;
 
 /**
  * The memberships before and after the last change, as replicated state, and each replica's last REJOIN.

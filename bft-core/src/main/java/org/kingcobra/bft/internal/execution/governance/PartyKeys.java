@@ -10,20 +10,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.status.PartyUsage;
-import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.admin.Permit;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.storage.state.Accounts;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.internal.storage.state.Accounts;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
-import org.kingcobra.bft.internal.storage.state.StorageBudget;
+import org.kingcobra.bft.status.PartyUsage;
 
 /** The client and the party of each key, and each party's ordered bytes and suspension, as replicated state.
  *

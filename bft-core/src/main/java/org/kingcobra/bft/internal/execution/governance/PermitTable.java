@@ -10,21 +10,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.admin.ClientRequests.PermitPage;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.admin.ClientRequests.PermitPage;
 import org.kingcobra.bft.admin.Permit;
-import org.kingcobra.bft.internal.storage.store.KeyBounds;
-import org.kingcobra.bft.internal.storage.store.RunMap;
-import org.kingcobra.bft.internal.storage.store.SortKey;
-import org.kingcobra.bft.internal.storage.store.StorageUsage;
-import org.kingcobra.bft.internal.execution.typed.StorageQuota;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.typed.StorageQuota;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.store.KeyBounds;
+import org.kingcobra.bft.internal.storage.store.RunMap;
+import org.kingcobra.bft.internal.storage.store.SortKey;
+import org.kingcobra.bft.internal.storage.store.StorageUsage;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * The record of each client, on disk and under the storage quota of its party.

@@ -3,18 +3,18 @@ package org.kingcobra.bft.internal.execution.governance;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.admin.Permit;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
-import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /** Decides which keys the group serves. It keeps the {@link ClientPolicy} as replicated state. */
 public final class PermittedClients {

@@ -3,13 +3,13 @@ package org.kingcobra.bft.internal.execution.governance;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.kingcobra.bft.status.FaultRecord.Availability;
-import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.FaultRecord.Availability;
 
 /**
  * Records in which intervals of agreed time the group has ordered a clock reading of each replica (rule 21). Only a

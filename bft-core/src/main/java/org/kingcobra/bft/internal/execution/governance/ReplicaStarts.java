@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.kingcobra.bft.internal.util.wire.StartsState;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.util.wire.StartsState;
 
 /**
  * The last starts of each replica, as replicated state. A history forks only where replicas start from old copies of their

@@ -11,14 +11,14 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.GroupSize;
 
 /**
  * The consequences of convictions, as replicated state: skipped leaders, and standbys that take over (rule 21).

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.execution.typed.Dispatcher;
+import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.util.wire.FingerprintProto;
 
 /**

@@ -13,17 +13,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.status.ServiceStatus;
+import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.util.wire.ActiveServiceState;
 import org.kingcobra.bft.internal.util.wire.ActiveServicesState;
 import org.kingcobra.bft.internal.util.wire.AnnouncementProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
-import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.status.ServiceStatus;
 
 /**
  * The active services and the announcements of the replicas, as replicated state (docs/explanation/protocol.md, rule

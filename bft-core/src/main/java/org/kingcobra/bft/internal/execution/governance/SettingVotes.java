@@ -2,12 +2,12 @@ package org.kingcobra.bft.internal.execution.governance;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The change of a setting that each voter has last asked for. An embedded group need not have an authority, but its

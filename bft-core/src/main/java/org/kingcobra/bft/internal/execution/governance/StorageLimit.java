@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * The bytes that all services may store together. The group's rules give the first value.

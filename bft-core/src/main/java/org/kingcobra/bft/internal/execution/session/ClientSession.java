@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.internal.storage.state.Page;
 
 /**
  * One instance's executed operations and their results, from its floor upwards (rule 16). Results are kept within a

@@ -1,8 +1,8 @@
 package org.kingcobra.bft.internal.execution.typed;
 
 import java.util.Map;
-import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.execution.untyped.Mounts.ServiceFactory;
+import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /** A service's factory with the group settings that it was given. An embedded group has no other list of its settings. */

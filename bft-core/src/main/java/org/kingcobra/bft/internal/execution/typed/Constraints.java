@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.execution.typed.ConstraintReader.Rules;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Shape;
 

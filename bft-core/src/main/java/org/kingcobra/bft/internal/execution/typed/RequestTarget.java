@@ -1,11 +1,11 @@
 package org.kingcobra.bft.internal.execution.typed;
 
-import org.kingcobra.bft.internal.execution.untyped.Context;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.internal.execution.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.schema.ApiSchema;
 

@@ -6,13 +6,13 @@ import java.util.TreeMap;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.internal.storage.store.StorageUsage;
-import org.kingcobra.bft.internal.text.CoreReason;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.internal.storage.state.WorkMeter.Payer;
+import org.kingcobra.bft.internal.storage.store.StorageUsage;
+import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * Charges the lasting bytes of one service to accounts. An account may hold as many bytes as remain free. This is the dynamic

@@ -10,9 +10,9 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.util.text.TypeCheck;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * A typed request as it travels: the payload of an operation with the tag {@link #TAG}. {@link Client#call} does all of

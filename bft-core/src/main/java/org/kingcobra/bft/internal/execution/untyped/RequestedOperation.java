@@ -1,7 +1,6 @@
 package org.kingcobra.bft.internal.execution.untyped;
 
 import com.google.protobuf.ByteString;
-import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Request;
 

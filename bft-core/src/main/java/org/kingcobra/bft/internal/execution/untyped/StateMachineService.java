@@ -5,9 +5,9 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.internal.storage.state.StateSpace;
 
 /** Adapts a state machine to a service. Its whole state is one collection. */
 final class StateMachineService implements Service, ServiceAdapter {
@@ -18,8 +18,7 @@ final class StateMachineService implements Service, ServiceAdapter {
     StateMachineService(StateMachine machine, StateSpace space) {
         this.machine = machine;
         this.space = space;
-        space.whole(
-                "state", () -> machine().snapshot(), snapshot -> machine().restore(snapshot));
+        space.whole("state", () -> machine().snapshot(), snapshot -> machine().restore(snapshot));
     }
 
     @Override

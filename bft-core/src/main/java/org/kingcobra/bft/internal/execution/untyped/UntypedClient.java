@@ -9,21 +9,21 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.status.Conviction;
-import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.authority.AuthorityCommands;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.status.Conviction;
+import org.kingcobra.bft.status.FaultRecord;
 
 /**
  * A client that sends serialized requests to any service by its tag. Every client of the library implements this interface,

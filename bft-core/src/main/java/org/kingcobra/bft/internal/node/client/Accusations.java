@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.node.client.ReplyCollector.Dispute;
 import org.kingcobra.bft.internal.node.client.ReplyCollector.ReplicaAnswer;
-import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /**
  * Decides which signed answers a client submits to the group (rule 20). The group judges each by its own record, so a true

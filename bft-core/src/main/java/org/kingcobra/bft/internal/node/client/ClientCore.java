@@ -17,20 +17,18 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.node.client.ClientEffect.Withdrawn;
-import org.kingcobra.bft.internal.node.client.InFlight.OutgoingEnvelope;
-import org.kingcobra.bft.internal.node.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.MessageBodyId;
 import org.kingcobra.bft.internal.message.Routing;
+import org.kingcobra.bft.internal.node.client.ClientEffect.Withdrawn;
+import org.kingcobra.bft.internal.node.client.InFlight.OutgoingEnvelope;
+import org.kingcobra.bft.internal.node.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -40,6 +38,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /**
  * One client of a group, without a thread, a socket or a clock.

@@ -18,15 +18,15 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.node.client.ConcurrencyLimit.Departure;
 import org.kingcobra.bft.internal.node.client.OperationQueue.Asked;
-import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** A client's sent envelopes: those in flight, those that have timed out but can be retried, and answered ones. */
 final class InFlight<C> {

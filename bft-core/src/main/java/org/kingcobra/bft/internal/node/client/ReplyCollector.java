@@ -11,16 +11,15 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.status.ReplicaFault.Kind;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ReplicaKey;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaFault.Kind;
 
 /**
  * Gathers replicas' signed answers to one request until f+1 of them agree, and finds those that contradict. Equal
@@ -42,9 +41,7 @@ public final class ReplyCollector {
     private long firstBatch;
 
     private ReplyCollector(
-            Supplier<Configuration> newest,
-            Function<SignedReply, Decoded<Verified>> verify,
-            IntPredicate trustsLink) {
+            Supplier<Configuration> newest, Function<SignedReply, Decoded<Verified>> verify, IntPredicate trustsLink) {
         this.trustsLink = trustsLink;
         this.newest = newest;
         this.configuration = newest.get();

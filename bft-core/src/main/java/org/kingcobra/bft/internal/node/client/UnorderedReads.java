@@ -10,18 +10,18 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.kingcobra.bft.admin.Describe;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.node.client.ConcurrencyLimit.Departure;
-import org.kingcobra.bft.internal.node.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.execution.UserRequest;
-import org.kingcobra.bft.internal.message.Membership;
-import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.execution.session.ReadResults;
 import org.kingcobra.bft.internal.execution.typed.Explain;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.node.client.ConcurrencyLimit.Departure;
+import org.kingcobra.bft.internal.node.client.OperationQueue.Asked;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /**
  * A client's unordered reads in flight. {@link FastRead} judges the answers. A read that fails is ordered instead.

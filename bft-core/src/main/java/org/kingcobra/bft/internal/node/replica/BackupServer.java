@@ -65,8 +65,7 @@ final class BackupServer {
     private void addDecisions(int asker, long after, BackupResponse.Builder response, long nowMicros) {
         long bytes = 0;
         for (long sequence = after + 1; bytes < RESPONSE_BYTES && decisionBytes.take(asker, 0, nowMicros); sequence++) {
-            Optional<ByteString> decision =
-                    order.decision(sequence).map(MessageCodec::encode);
+            Optional<ByteString> decision = order.decision(sequence).map(MessageCodec::encode);
             if (decision.isEmpty()) {
                 return;
             }

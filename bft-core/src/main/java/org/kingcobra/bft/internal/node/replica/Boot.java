@@ -9,6 +9,11 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.execution.governance.Memberships.MembershipChange;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
 import org.kingcobra.bft.internal.storage.log.LogSalvage;
 import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
@@ -19,15 +24,10 @@ import org.kingcobra.bft.internal.storage.log.ReplicaLog;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.storage.log.WriteBarrier;
-import org.kingcobra.bft.internal.message.Certificate;
-import org.kingcobra.bft.internal.message.Incarnation;
-import org.kingcobra.bft.internal.message.LogRecord;
-import org.kingcobra.bft.internal.message.Roster;
-import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.storage.state.Page;
 
 /**
  * The state from which a replica starts, after the log and the snapshot on its disk have been read and verified. See

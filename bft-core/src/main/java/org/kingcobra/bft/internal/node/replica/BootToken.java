@@ -1,11 +1,11 @@
 package org.kingcobra.bft.internal.node.replica;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * A signed random nonce that identifies one data folder of a replica. Two different tokens from the same replica reveal

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -20,6 +19,7 @@ import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * One replica's part in starting a new group.

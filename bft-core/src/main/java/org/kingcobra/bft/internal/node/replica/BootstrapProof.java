@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
@@ -15,6 +14,7 @@ import org.kingcobra.bft.internal.util.wire.BootstrapProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * Proves how a group was bootstrapped: a quorum of its initial replicas has decided on a quorum's {@link BootToken}s.

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.message.Certificate;
-import org.kingcobra.bft.internal.storage.transfer.Snapshot;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.state.FrozenState;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.storage.transfer.Snapshot;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * Keeps this replica's state at each recent checkpoint until a quorum has signed that checkpoint and so made it stable.

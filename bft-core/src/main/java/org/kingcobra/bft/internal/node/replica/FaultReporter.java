@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -14,6 +13,7 @@ import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /**
  * Submits the commands by which this replica helps to convict and replace faulty replicas.

@@ -2,13 +2,13 @@ package org.kingcobra.bft.internal.node.replica;
 
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * Passes the messages of peers to a node, and charges them to the {@link SenderBudgets}. A correct peer must not be paused, so

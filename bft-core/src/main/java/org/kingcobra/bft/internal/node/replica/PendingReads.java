@@ -11,18 +11,18 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.session.ReadResults;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
-import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.node.replica.AnsweredReads.SentResult;
-import org.kingcobra.bft.internal.execution.session.ReadResults;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 
 /**
  * Queues and executes fast reads, which are queries that a replica answers without consensus.

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.kingcobra.bft.status.ServiceStatus;
-import org.kingcobra.bft.status.Split;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
-import org.kingcobra.bft.internal.storage.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.storage.log.WriteBarrier;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.ServiceStatus;
+import org.kingcobra.bft.status.Split;
 
 /**
  * Detects changed service code that would produce different results when the log is replayed.

@@ -13,9 +13,6 @@ import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.governance.Erasure;
-import org.kingcobra.bft.internal.storage.log.PageFiles;
-import org.kingcobra.bft.internal.storage.log.ReplicaLog;
-import org.kingcobra.bft.internal.storage.log.WriteBarrier;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LeaderHint;
@@ -24,13 +21,18 @@ import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.node.replica.Boot.Rosters;
 import org.kingcobra.bft.internal.order.Effect;
 import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
 import org.kingcobra.bft.internal.order.TimeFreshness;
 import org.kingcobra.bft.internal.order.Validation;
-import org.kingcobra.bft.internal.node.replica.Boot.Rosters;
+import org.kingcobra.bft.internal.storage.log.PageFiles;
+import org.kingcobra.bft.internal.storage.log.ReplicaLog;
+import org.kingcobra.bft.internal.storage.log.WriteBarrier;
+import org.kingcobra.bft.internal.storage.state.LostPageException;
+import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.transfer.DownloadProgress;
 import org.kingcobra.bft.internal.storage.transfer.Snapshot;
 import org.kingcobra.bft.internal.storage.transfer.StateTransfer;
@@ -41,8 +43,6 @@ import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.internal.storage.state.LostPageException;
-import org.kingcobra.bft.internal.storage.state.Page;
 
 /**
  * A complete replica, written as a deterministic state machine without threads, sockets or clocks.

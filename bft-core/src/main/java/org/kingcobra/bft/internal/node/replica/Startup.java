@@ -10,16 +10,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.node.replica.HistoryAnnouncements.Announcement;
 import org.kingcobra.bft.internal.order.Event;
 import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.bft.internal.node.replica.HistoryAnnouncements.Announcement;
 import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.internal.util.wire.BootRecord.Verdict;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
@@ -30,6 +29,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * Decides how a replica on the network joins its group when its process starts.

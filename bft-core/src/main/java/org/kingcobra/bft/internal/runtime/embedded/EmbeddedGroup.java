@@ -18,17 +18,14 @@ import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.status.ReplicaFault;
-import org.kingcobra.bft.status.ReplicaMetrics;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.node.client.ClientEffect;
-import org.kingcobra.bft.internal.node.client.ReplicaNotice;
-import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
-import org.kingcobra.bft.internal.execution.determinism.ReleaseHistory;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.runtime.net.NetworkDriver;
+import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
+import org.kingcobra.bft.internal.execution.determinism.ReleaseHistory;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.node.client.ClientEffect;
+import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.node.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.Inbox;
@@ -37,11 +34,14 @@ import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.runtime.SharedProgress;
+import org.kingcobra.bft.internal.runtime.net.NetworkDriver;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.status.ReplicaMetrics;
 
 /** A group of {@link RunningReplica}s in one JVM. They order by docs/explanation/protocol.md, and pass their messages from thread to thread. */
 public final class EmbeddedGroup extends LocalGroup<RunningReplica> {

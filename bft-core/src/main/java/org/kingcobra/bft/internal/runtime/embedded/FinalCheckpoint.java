@@ -13,13 +13,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.kingcobra.bft.ClientException;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode.CheckpointProgress;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -28,7 +28,6 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStop;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.status.ServiceStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
@@ -38,6 +37,7 @@ import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.runtime.ReplicaClocks;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -45,7 +45,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.status.ServiceStatus;
 
 /**
  * The part of a group in one JVM that does not depend on its engine: the clients, their subscriptions, the replicas' clocks, and the

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.SignatureCheck;
 
 /**
  * The signature check of all replicas of one embedded group. They share a heap, so none of them is safe from a fault of another,

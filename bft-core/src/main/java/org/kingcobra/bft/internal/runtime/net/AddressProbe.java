@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.LinkHello;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 
 /** One test of whether a key answers at an address. Like a client, it tries each IP address of the host. Only the event loop runs it. */

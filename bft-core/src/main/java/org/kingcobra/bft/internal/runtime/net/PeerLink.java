@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.internal.util.wire.Lane;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 
 /**

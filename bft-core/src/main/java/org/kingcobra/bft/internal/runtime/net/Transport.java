@@ -29,11 +29,11 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkHello;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -312,8 +312,7 @@ public final class Transport implements AutoCloseable {
         } else if (connection.isDialed()) {
             LinkHello.Builder own = handler.hello(Optional.empty());
             handler.learn(connection.hello().getConfigurations());
-            HandshakeCheck.judgeAnswer(connection, own)
-                    .ifPresentOrElse(connection::close, () -> establish(connection));
+            HandshakeCheck.judgeAnswer(connection, own).ifPresentOrElse(connection::close, () -> establish(connection));
         } else if (connection.hello().hasTestedAddress()) {
             handler.reachedBy(connection.key(), connection.hello().getTestedAddress());
             connection.send(FrameKind.HELLO, ByteString.EMPTY); // It stays a handshake, with that quota and deadline.

@@ -3,10 +3,10 @@ package org.kingcobra.bft.internal.runtime.observe;
 import java.util.List;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** The base of a client that decorates another. It forwards all but commands and queries, which its subclass sends. */
 public abstract class ForwardingClient implements UntypedClient {

@@ -7,12 +7,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Receipt;
-import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
 
 /** Forwards everything to another client, and reports the start and the end of each call to its subclass. It is thread-safe. */
 public abstract class InterceptingClient extends ForwardingClient implements Relay.Source {

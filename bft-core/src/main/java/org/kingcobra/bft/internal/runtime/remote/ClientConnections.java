@@ -17,19 +17,18 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.status.ReplicaFault;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
-import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.runtime.net.Connection;
 import org.kingcobra.bft.internal.node.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.GroupAccess;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.Inbox.Input;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
-import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
+import org.kingcobra.bft.internal.runtime.net.Connection;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkEventHint;
@@ -42,6 +41,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** The clients that are connected to one replica. It runs on the transport's event loop. */
 final class ClientConnections {

@@ -2,10 +2,10 @@ package org.kingcobra.bft.internal.runtime.remote;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.runtime.net.NetworkThreads;
 import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
+import org.kingcobra.bft.internal.runtime.net.NetworkThreads;
 
 /** The threads and the memory that all remote clients of a JVM share. They end with the last client. */
 record ClientThreads(NetworkThreads network, ClientWorkers workers, MemoryBudget budget) {

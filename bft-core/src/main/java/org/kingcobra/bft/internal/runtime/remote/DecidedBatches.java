@@ -42,8 +42,7 @@ public final class DecidedBatches {
                 Membership signers = Membership.first(links.configurations(), Ed25519.fastest())
                         .inHistory(config.historyId().orElseThrow());
                 if (response.getDecisionsCount() > 0
-                        && MessageCodec.decode(response.getDecisions(0)).orElse(null)
-                                instanceof Message.Decided decided
+                        && MessageCodec.decode(response.getDecisions(0)).orElse(null) instanceof Message.Decided decided
                         && decided.certificate().sequence() == sequence
                         && decided.certificate().digest().equals(decided.batch().digest())
                         && decided.certificate()

@@ -12,19 +12,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.kingcobra.bft.status.CatchUpProgress;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
-import org.kingcobra.bft.status.ServiceStatus;
-import org.kingcobra.bft.internal.node.client.ClientEffect;
-import org.kingcobra.bft.internal.node.client.ReplicaNotice;
+import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
-import org.kingcobra.bft.internal.runtime.net.Connection;
+import org.kingcobra.bft.internal.node.client.ClientEffect;
+import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
-import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
+import org.kingcobra.bft.internal.runtime.net.Connection;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.LinkBusy;
 import org.kingcobra.bft.internal.util.wire.LinkCatchUp;
@@ -42,6 +39,9 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.status.CatchUpProgress;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ServiceStatus;
 
 /** The payloads of link.proto. A decoder throws {@link InvalidProtocolBufferException} for any bytes that are malformed. */
 public final class LinkCodec {

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.util.wire.LinkReport;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 
 /**
  * The replicas' reports for one status. Each is an unverified claim, so it is compared with those of the others.

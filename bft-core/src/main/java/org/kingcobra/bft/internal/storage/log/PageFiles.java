@@ -20,12 +20,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.storage.store.PageIndex;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.PageStore;
+import org.kingcobra.bft.internal.storage.store.PageIndex;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * A content-addressed store for the pages into which the replicated state is divided.

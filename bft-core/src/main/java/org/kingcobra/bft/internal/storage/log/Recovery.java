@@ -11,6 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecordCodec;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.storage.log.Frame.Chain;
 import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.storage.log.LogFiles.SyncMarks;
@@ -20,9 +23,6 @@ import org.kingcobra.bft.internal.storage.log.RecoveryResult.Damage;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.storage.log.Retention.RecordTopic;
 import org.kingcobra.bft.internal.storage.log.SegmentWriter.LogEnd;
-import org.kingcobra.bft.internal.message.LogRecord;
-import org.kingcobra.bft.internal.message.LogRecordCodec;
-import org.kingcobra.bft.internal.message.MessageCodec;
 
 /**
  * Reads the write-ahead log at startup, and decides whether it still contains every vote that the replica has sent.
@@ -81,10 +81,11 @@ final class Recovery {
     /** A log of another release is not damaged. Taking it for damaged would discard its votes. */
     private static void requireKnownFormat(SegmentHeader header) {
         if (header.format() != MessageCodec.FORMAT_VERSION) {
-            throw new GroupStartException("the write-ahead log is of another release: "
-                    + SegmentWriter.file(header.index()) + " has format version " + header.format()
-                    + ", and this replica reads only version " + MessageCodec.FORMAT_VERSION
-                    + ". Start it with the release that wrote the log, or with an empty data folder so that it rejoins");
+            throw new GroupStartException(
+                    "the write-ahead log is of another release: "
+                            + SegmentWriter.file(header.index()) + " has format version " + header.format()
+                            + ", and this replica reads only version " + MessageCodec.FORMAT_VERSION
+                            + ". Start it with the release that wrote the log, or with an empty data folder so that it rejoins");
         }
     }
 

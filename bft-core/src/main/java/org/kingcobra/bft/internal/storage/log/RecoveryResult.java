@@ -7,9 +7,9 @@ import java.util.Optional;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The result of crash recovery: the log records and the snapshot that a replica found on its disk, and any damage.

@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.storage.log.LogFiles.SyncMarks;
-import org.kingcobra.bft.internal.storage.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.storage.log.LogFiles.SyncMarks;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.Page;
 

@@ -4,16 +4,16 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.LogRecordCodec;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.storage.log.Frame.Chain;
 import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.Cut;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.storage.log.Retention.RecordTopic;
-import org.kingcobra.bft.internal.message.Certificate;
-import org.kingcobra.bft.internal.message.LogRecord;
-import org.kingcobra.bft.internal.message.LogRecordCodec;
-import org.kingcobra.bft.internal.message.MessageCodec;
 
 /**
  * Appends frames to the files (segments) of the write-ahead log.

@@ -21,14 +21,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.storage.log.Frame.Chain;
 import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
-import org.kingcobra.bft.internal.message.MessageCodec;
-import org.kingcobra.bft.internal.wire.SnapshotProto;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.wire.SnapshotProto;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Writes incremental snapshots to disk, and selects the snapshot from which a replica restarts.

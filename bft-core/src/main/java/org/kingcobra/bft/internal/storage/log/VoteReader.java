@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
+import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
 
 /**
  * Reads the certificates and SYNC messages in a replica's log and {@link VoteRing}, for the forensic audit of a fork.

@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
-import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
+import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
+import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 
 /**
  * An on-disk ring buffer of recent votes, from which an audit can identify the faulty replicas after a fork.

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.storage.state.Page.PageList;
 import org.kingcobra.bft.internal.util.wire.MapChunk;
 import org.kingcobra.bft.internal.util.wire.MapEntry;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.storage.state.Page.PageList;
 
 /**
  * The pages of a collection with keys. A page holds the entries whose key digests share a prefix, the shortest one that

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.kingcobra.bft.internal.storage.state.Page.PageList;
 import org.kingcobra.bft.internal.util.wire.CollectionSummary;
 import org.kingcobra.bft.internal.util.wire.SpaceSummary;
 import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.internal.storage.state.Page.PageList;
 
 /**
  * A state at one moment. Its pages are digested in steps, while the live state keeps changing. Services do not use this

@@ -3,9 +3,9 @@ package org.kingcobra.bft.internal.storage.state;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.Page.PageList;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /** One replicated, immutable value. {@link StateSpace#cell} creates it. */
 public final class ReplicatedCell<V> implements ReplicatedCollection, Journal.Undoable {

@@ -1,9 +1,9 @@
 package org.kingcobra.bft.internal.storage.state;
 
 import java.util.List;
+import org.kingcobra.bft.internal.storage.state.Page.PageList;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.storage.state.Page.PageList;
 
 /** One named part of a service's state. */
 public interface ReplicatedCollection {

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * A replicated, sorted map of immutable values. {@link StateSpace#map} creates it.

@@ -14,10 +14,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.codec.Codec;
 
 /**
  * The replicated state of one service: named collections that share the replica's journal.

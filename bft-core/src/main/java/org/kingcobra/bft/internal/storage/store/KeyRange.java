@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /** Neighbouring keys of a {@link RunMap}: a buffer in memory with the newest writes, and a few runs. */
 final class KeyRange {

@@ -8,8 +8,8 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /** A {@link RunMap} with numbers as keys, for the library's own logs. */
 public final class NumberedMap<V> {

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.storage.store.KeyRange.Buffered;
-import org.kingcobra.bft.internal.storage.store.KeyRange.Live;
 import org.kingcobra.bft.internal.storage.state.Journal;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCollection;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.store.KeyRange.Buffered;
+import org.kingcobra.bft.internal.storage.store.KeyRange.Live;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /**
  * A replicated, sorted map of bytes that may be larger than the heap. Commands change only the buffers of its ranges, so an undo

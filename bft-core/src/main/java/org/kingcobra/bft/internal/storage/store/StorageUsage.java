@@ -2,11 +2,11 @@ package org.kingcobra.bft.internal.storage.store;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
+import org.kingcobra.bft.model.ClientId;
 
 /** The stored bytes that each account is charged for, and their sum. Keys cost nothing, so the accounts lie on disk too. */
 public final class StorageUsage {

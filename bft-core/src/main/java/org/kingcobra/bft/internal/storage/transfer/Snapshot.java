@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.Certificate;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * The state of a stable checkpoint, in the form that peers can fetch.

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Serves snapshots of stable checkpoints to peers that are catching up. It retains the newest snapshots and those that

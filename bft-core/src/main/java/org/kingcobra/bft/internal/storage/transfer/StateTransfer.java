@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.PageStore;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
 
 /**
  * The state transfer protocol at one replica, which both downloads snapshots and serves them to peers.

@@ -56,7 +56,8 @@ class UntypedClientTest {
         Class<Client> api = Client.class;
         Client wrapper = Reflection.newProxy(api, (proxy, method, arguments) -> method.invoke(client, arguments));
 
-        String message = String.valueOf(assertThrows(IllegalArgumentException.class, () -> UntypedClient.untyped(wrapper)));
+        String message =
+                String.valueOf(assertThrows(IllegalArgumentException.class, () -> UntypedClient.untyped(wrapper)));
 
         assertTrue(message.endsWith("pass the client that it wraps"), message);
     }

@@ -15,9 +15,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
-import org.kingcobra.bft.internal.node.client.FastRead.Next;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.node.client.FastRead.Next;
 import org.kingcobra.bft.model.GroupSize;
 
 /** A register whose value after a sequence is that sequence. A result below an earlier decision is stale. */

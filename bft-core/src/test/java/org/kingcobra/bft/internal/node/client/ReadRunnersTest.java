@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.session.ReadResults;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.node.client.ClientEffect.SendRead;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
-import org.kingcobra.bft.internal.execution.session.ReadResults;
+import org.kingcobra.bft.internal.node.client.ClientEffect.SendRead;
 
 /**
  * Which replicas run a query, and what a bad choice costs in virtual time. The measure is a client that sends each query to all replicas,

@@ -13,7 +13,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.node.client.ReplyCollector.Contradictions;
 import org.kingcobra.bft.internal.util.wire.EnvelopeReply;
@@ -21,6 +20,7 @@ import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.OperationResult;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.status.ReplicaFault;
 
 class ReplyCollectorTest {
     private static final ByteString TRUTH = ByteString.copyFromUtf8("truth");

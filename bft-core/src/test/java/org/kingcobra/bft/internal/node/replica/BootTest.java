@@ -17,18 +17,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.storage.log.FirstBoot;
-import org.kingcobra.bft.internal.storage.log.RecoveryResult;
-import org.kingcobra.bft.internal.storage.log.ReplicaLog;
-import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.internal.storage.log.FirstBoot;
+import org.kingcobra.bft.internal.storage.log.RecoveryResult;
+import org.kingcobra.bft.internal.storage.log.ReplicaLog;
+import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.testing.TestStorage;
 
 /** Every kind of start, in a group of one replica with intact, damaged and lost files. */

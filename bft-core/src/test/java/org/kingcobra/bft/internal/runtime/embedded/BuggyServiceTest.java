@@ -25,9 +25,9 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Counter;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
 
 /** A bug in a service, or a start that fails, costs a group in a folder no answered command. */
 @Tag("full")

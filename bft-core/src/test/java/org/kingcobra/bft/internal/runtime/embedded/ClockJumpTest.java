@@ -20,12 +20,12 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
-import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Stateless;
 import org.kingcobra.bft.internal.util.EpochMicros;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
+import org.kingcobra.bft.status.ReplicaMetrics.Level;
 
 /** Agreed time never goes back, so a large jump needs consent. */
 class ClockJumpTest {

@@ -13,20 +13,20 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.status.Conviction;
-import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.status.ReplicaMetrics.Count;
-import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.Conviction;
+import org.kingcobra.bft.status.FaultRecord;
+import org.kingcobra.bft.status.ReplicaMetrics.Count;
+import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.verify.OfflineVerifier;
 
 /** Embedded groups whose service gives other answers at some replicas. No program acts on that. */
@@ -71,8 +71,7 @@ class ConvictionsIT {
             Conviction first = record.convictions().get(0);
             assertEquals(List.of(3, Optional.of(4)), List.of(first.replica(), first.replacedBy()));
             assertEquals(
-                    Optional.of(first.key()),
-                    new OfflineVerifier(group.genesis()).signer(alice.evidenceOf(first)));
+                    Optional.of(first.key()), new OfflineVerifier(group.genesis()).signer(alice.evidenceOf(first)));
             await("replica 3 to retire", () -> !group.status(3).running());
 
             for (int id : List.of(0, 1, 2, 4)) {

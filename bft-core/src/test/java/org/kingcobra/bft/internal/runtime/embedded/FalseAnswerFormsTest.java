@@ -19,17 +19,17 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.util.wire.Attestation;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.SignedReply;
-import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.ReplicaFault;
 
 /** Replicas answer a read falsely, and before the correct ones. Their answer is ignored, or it convicts them. */
 @Tag("full")

@@ -23,11 +23,11 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NoReceiptException;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.contract.FalseAnswers;
 import org.kingcobra.bft.internal.contract.FaultyAnswers;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -58,7 +58,10 @@ class ReceiptGatheringTest {
             Proven.Answered command = verified(receipt, genesis);
             assertEquals(
                     List.of(new RequestedOperation(Chronicle.TAG, Chronicle.line("first")), Reply.done("0"), false),
-                    List.of(new RequestedOperation(command.service(), command.payload()), command.reply(), command.isQuery()));
+                    List.of(
+                            new RequestedOperation(command.service(), command.payload()),
+                            command.reply(),
+                            command.isQuery()));
             assertEquals(List.of(command.reply(), command.sequence()), List.of(receipt.reply(), receipt.sequence()));
             assertEquals(
                     IntStream.of(0, 2, 3).mapToObj(genesis.replicas()::get).toList(),

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.GroupOptions;
@@ -26,15 +25,16 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.internal.runtime.remote.ChronicleGroup;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
+import org.kingcobra.bft.internal.runtime.remote.ChronicleGroup;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.testing.ShareOfTries;
 
 /** An application with an embedded group in a folder starts another release. */

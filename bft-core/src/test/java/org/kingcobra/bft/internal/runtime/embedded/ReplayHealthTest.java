@@ -14,10 +14,10 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Stateless;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 
 class ReplayHealthTest {
     private record Observed(Runnable onCommand) implements Stateless {

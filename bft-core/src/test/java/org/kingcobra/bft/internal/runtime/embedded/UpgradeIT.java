@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.Shop.BILLING;
 import static org.kingcobra.bft.internal.execution.Shop.NEW;
 import static org.kingcobra.bft.internal.execution.Shop.OLD;
-import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -34,11 +34,11 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
-import org.kingcobra.bft.internal.execution.Shop;
-import org.kingcobra.bft.internal.runtime.ReplicaSetup;
-import org.kingcobra.bft.internal.execution.untyped.Mounts;
-import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.internal.execution.Shop;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.runtime.ReplicaSetup;
+import org.kingcobra.bft.model.Identity;
 
 /** Services change in an embedded group: while it runs, and between two starts from its folder. */
 class UpgradeIT {
@@ -87,7 +87,11 @@ class UpgradeIT {
         int stock =
                 2 + (hasSnapshot ? ReplicaSetup.rulesForThisHeap(options(), 4).checkpointInterval() : 0);
         run(client -> add(client, stock), OLD);
-        run(client -> assertEquals("1", untyped(client).execute(BILLING.tag(), ADD).text()), NEW.withVersions(1, 1), BILLING);
+        run(
+                client -> assertEquals(
+                        "1", untyped(client).execute(BILLING.tag(), ADD).text()),
+                NEW.withVersions(1, 1),
+                BILLING);
         assertRefused("does not mount it under tag 2", () -> run(client -> {}, OLD));
         run(client -> assertEquals("1", client.execute("price").text()), NEW, BILLING);
         assertRefused("version 2 of the service shop", () -> run(client -> {}, OLD, BILLING));

@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
@@ -27,6 +26,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
@@ -102,8 +102,10 @@ public final class ChronicleGroup extends LoopbackGroup {
     }
 
     public static long append(Client client, String line) {
-        return Long.parseLong(
-                untyped(client).execute(Chronicle.TAG, Chronicle.line(line)).orThrow().text());
+        return Long.parseLong(untyped(client)
+                .execute(Chronicle.TAG, Chronicle.line(line))
+                .orThrow()
+                .text());
     }
 
     public static void await(Callable<Boolean> condition) {

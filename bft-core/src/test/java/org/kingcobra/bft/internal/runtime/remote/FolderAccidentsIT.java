@@ -32,7 +32,6 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
@@ -41,6 +40,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.testing.LoopbackGroup;
 
 /**

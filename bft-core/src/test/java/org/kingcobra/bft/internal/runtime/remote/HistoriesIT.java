@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,18 +27,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
-import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NotSentException;
-import org.kingcobra.bft.status.ReplicaMetrics;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.storage.log.QuarantineFolder;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.status.GroupStatus;
+import org.kingcobra.bft.status.ReplicaMetrics;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.testing.LoopbackGroup;
 
 /** Accidents on more than f folders of a group on the network. */
@@ -112,7 +112,8 @@ class HistoriesIT {
         assertNotEquals(first, status().historyId().orElseThrow());
         try (early) {
             assertThrows(
-                    IndeterminateOutcomeException.class, () -> untyped(early).execute(Chronicle.TAG, Chronicle.line("lost")));
+                    IndeterminateOutcomeException.class,
+                    () -> untyped(early).execute(Chronicle.TAG, Chronicle.line("lost")));
         }
         assertEquals(
                 Optional.of(Health.OTHER_HISTORY),

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.internal.util.wire.HistoryRequestProto;
+import org.kingcobra.bft.status.ReplicaMetrics;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.testing.LoopbackGroup;
 

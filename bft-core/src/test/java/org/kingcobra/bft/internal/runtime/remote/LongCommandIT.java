@@ -45,7 +45,8 @@ class LongCommandIT {
             group.mounts.add(Mount.of(Blocking::new));
             group.start(0, 1, 2, 3);
             Client client = group.client(Identities.generate());
-            CompletableFuture<Reply> reply = untyped(client).submit(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("long"));
+            CompletableFuture<Reply> reply =
+                    untyped(client).submit(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("long"));
             try {
                 assertTrue(executing.await(LoopbackGroup.WAIT.toSeconds(), TimeUnit.SECONDS));
                 Transport transport = group.server(0).endpoint.transport;

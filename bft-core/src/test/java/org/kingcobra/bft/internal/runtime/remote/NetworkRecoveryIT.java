@@ -3,9 +3,9 @@ package org.kingcobra.bft.internal.runtime.remote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -20,12 +20,10 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -39,9 +37,11 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
 import org.kingcobra.bft.membership.ClientPolicy;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.status.ReplicaFault;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -77,7 +77,8 @@ class NetworkRecoveryIT {
             CompletableFuture<Reply> pending = untyped(client).submit(Chronicle.TAG, Chronicle.line("pending"));
             group.start(0, 1, 3);
             assertEquals("2", pending.join().text());
-            assertEquals("3", untyped(client).read(Chronicle.TAG, ByteString.EMPTY).text());
+            assertEquals(
+                    "3", untyped(client).read(Chronicle.TAG, ByteString.EMPTY).text());
             await(() -> append(client, "later") > 0 && events.contains("later"));
             assertEquals(List.of("three", "leader lost", "pending", "later"), events.subList(0, 4));
             assertEquals(List.of(), client.faults());
@@ -132,7 +133,9 @@ class NetworkRecoveryIT {
                     authority.configuration(), GroupConfig.load(file).chain().newest());
             try (Client pinned = group.client(GroupConfig.load(file), Identities.generate())) {
                 assertEquals(
-                        "1", untyped(pinned).read(Chronicle.TAG, ByteString.EMPTY).text(), "only its chain has the address");
+                        "1",
+                        untyped(pinned).read(Chronicle.TAG, ByteString.EMPTY).text(),
+                        "only its chain has the address");
             }
             Identity lateKey = Identities.generate();
             try (Client late =

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.admin.PartyCard;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 
 class PartyRecoveryTest {

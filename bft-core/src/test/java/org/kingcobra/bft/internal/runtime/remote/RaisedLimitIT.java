@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -99,7 +99,8 @@ class RaisedLimitIT {
         try (Client client = group.client(Identities.generate())) {
             NamedRequest list = new NamedRequest("host" + ChangeSetting.QUERY, ByteString.EMPTY);
             return Integer.parseInt(RecordCodec.of(ChangeSetting.Settings.class)
-                    .tryDecode(untyped(client).read(NamedRequest.TAG, list.encode())
+                    .tryDecode(untyped(client)
+                            .read(NamedRequest.TAG, list.encode())
                             .orThrow()
                             .result())
                     .orElseThrow()

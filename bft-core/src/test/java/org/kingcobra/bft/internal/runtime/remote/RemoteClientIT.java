@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -30,7 +30,6 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;
@@ -38,6 +37,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractSupport;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -133,7 +133,8 @@ class RemoteClientIT {
     @Test
     void aCallbackMayWaitForAnAnswerAndCloseItsClient() {
         Client client = group.client(Identities.generate());
-        String time = untyped(client).submit(Chronicle.TAG, Chronicle.time())
+        String time = untyped(client)
+                .submit(Chronicle.TAG, Chronicle.time())
                 .thenApply(first -> {
                     try (client) {
                         return ContractSupport.agreedTime(client);

@@ -3,9 +3,9 @@ package org.kingcobra.bft.internal.runtime.remote;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -15,10 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.model.Address;
 
 /** A client over sockets, where replica 3 speaks the oldest format. {@link RemoteClientIT} has the rest of the contract. */
 class RemoteClientTest {

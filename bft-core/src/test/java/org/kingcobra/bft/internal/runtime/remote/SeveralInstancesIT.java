@@ -80,8 +80,9 @@ class SeveralInstancesIT {
                 assertEquals(0, process.waitFor());
             }
 
-            long count = Long.parseLong(
-                    untyped(group.client(SHOP)).read(Chronicle.TAG, ByteString.EMPTY).text());
+            long count = Long.parseLong(untyped(group.client(SHOP))
+                    .read(Chronicle.TAG, ByteString.EMPTY)
+                    .text());
             compare(group.lines(0, count).stream().map(Integer::valueOf).toList(), inDoubt);
         }
     }

@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.util.wire.LinkReport;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.status.ReplicaMetrics.Health;
 
 class StatusComparisonTest {
     private static final Configuration GROUP = Configuration.first(IntStream.range(0, 4)

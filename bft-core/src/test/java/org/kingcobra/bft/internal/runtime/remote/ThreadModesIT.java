@@ -51,12 +51,14 @@ class ThreadModesIT {
         try (LoopbackGroup group =
                 LoopbackGroup.in(Path.of(arguments[0])).start(Chronicle.MOUNT).awaitReady()) {
             Client client = group.client(Identities.generate());
-            assertTrue(untyped(client).execute(Chronicle.TAG, ByteString.copyFromUtf8("line:a"))
+            assertTrue(untyped(client)
+                    .execute(Chronicle.TAG, ByteString.copyFromUtf8("line:a"))
                     .isDone());
             verifiers.add(threads("verifier").size());
             polls = threads("replica").stream().anyMatch(FastThreadLocalThread.class::isInstance);
             group.crash(0);
-            assertTrue(untyped(client).execute(Chronicle.TAG, ByteString.copyFromUtf8("line:b"))
+            assertTrue(untyped(client)
+                    .execute(Chronicle.TAG, ByteString.copyFromUtf8("line:b"))
                     .isDone());
             group.crash(1, 2);
             verifiers.add(threads("verifier").size());

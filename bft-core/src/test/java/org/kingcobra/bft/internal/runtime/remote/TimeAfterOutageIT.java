@@ -1,9 +1,9 @@
 package org.kingcobra.bft.internal.runtime.remote;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.append;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.await;
-import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -12,10 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.util.EpochMicros;
+import org.kingcobra.bft.status.ReplicaMetrics.Level;
 
 class TimeAfterOutageIT {
     @Test

@@ -14,17 +14,17 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
-import org.kingcobra.bft.internal.storage.store.Compaction;
-import org.kingcobra.bft.internal.storage.store.RunMap;
-import org.kingcobra.bft.internal.storage.store.SortKey;
+import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.LostPageGuard;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.storage.store.Compaction;
+import org.kingcobra.bft.internal.storage.store.RunMap;
+import org.kingcobra.bft.internal.storage.store.SortKey;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /** The pages of a map that starts, installs and checkpoints read, and their handling of damage. */
 class LargeMapTest extends LogScene {

@@ -18,16 +18,16 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.Cut;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.Damage;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
-import org.kingcobra.bft.internal.message.LogRecord;
-import org.kingcobra.bft.internal.message.Slot;
-import org.kingcobra.bft.internal.wire.CutProto;
-import org.kingcobra.bft.internal.wire.SegmentProto;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.wire.CutProto;
+import org.kingcobra.bft.internal.wire.SegmentProto;
 
 /** Snapshots, and the truncation of the log at them. */
 class LogCutsTest extends LogScene {

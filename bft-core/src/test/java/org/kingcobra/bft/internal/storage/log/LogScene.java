@@ -7,8 +7,8 @@ import static org.kingcobra.bft.internal.storage.log.Entries.snapshot;
 import static org.kingcobra.bft.internal.storage.log.Entries.wrote;
 
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 import org.kingcobra.testing.TestStorage;
 
 /** The log of one replica, on a disk whose faults are chosen by hand. */

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 
 /**
  * A process that logs WRITEs in groups until it is killed, with an occasional snapshot. It continues from the end of

@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
-import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.internal.util.wire.StateSummary;
 
 /** The pages of maps, on a disk that rots and fills. */
 class PageFilesTest extends LogScene {

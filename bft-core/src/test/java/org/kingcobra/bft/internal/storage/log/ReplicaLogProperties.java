@@ -13,9 +13,9 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.lifecycle.BeforeTry;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.Damage;
 import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
-import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.testing.TestStorage;
 
 /** A log against a list, over writes, syncs, refusals and crashes; and against one fault in what was synced. */

@@ -18,12 +18,12 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.storage.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.Damage;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult.LoggedIncarnation;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
-import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 
 class ReplicaLogTest extends LogScene {

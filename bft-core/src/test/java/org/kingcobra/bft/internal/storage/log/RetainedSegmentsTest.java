@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.DecisionLog.Demand;
+import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 
 /** The old batches that a log serves to lagging peers, and the limits on keeping them. */
 class RetainedSegmentsTest extends LogScene {

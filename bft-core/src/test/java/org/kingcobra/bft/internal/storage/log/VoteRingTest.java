@@ -18,17 +18,16 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.storage.log.ReplicaLog.LogSettings;
 import org.kingcobra.testing.TestStorage;
 
 /** The ring keeps a replica's newest votes after the log has dropped them, within its bound. */
 class VoteRingTest {
     private static final VoteRing.Capacity RING = new VoteRing.Capacity(3, 4_096, 1_024);
-    private static final LogSettings SETTINGS =
-            new LogSettings(Entries.SETTINGS.owner(), 7, 1 << 20, RING);
+    private static final LogSettings SETTINGS = new LogSettings(Entries.SETTINGS.owner(), 7, 1 << 20, RING);
     private static final int INTERVAL = 4;
 
     private final TestStorage storage = new TestStorage();

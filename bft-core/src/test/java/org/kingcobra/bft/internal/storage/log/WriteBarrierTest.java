@@ -10,11 +10,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Durability;
-import org.kingcobra.bft.internal.storage.log.FirstBoot.Start;
-import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.order.Effect;
+import org.kingcobra.bft.internal.storage.log.FirstBoot.Start;
+import org.kingcobra.bft.internal.storage.log.Storage.Outcome;
 import org.kingcobra.testing.TestStorage;
 
 class WriteBarrierTest {

@@ -12,9 +12,9 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.StateSpace.WholeState;
+import org.kingcobra.bft.model.Digest;
 
 /** Chunks cover the whole state, have about one size, and mostly stay the same after a change. */
 class ContentChunkerProperties {

@@ -11,9 +11,9 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.codec.Codec;
 
 /** Frozen states stay the same while the live state changes, is undone and is digested. */
 class FrozenStateProperties {

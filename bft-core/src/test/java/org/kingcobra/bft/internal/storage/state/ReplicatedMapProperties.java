@@ -20,8 +20,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.internal.codec.Codec;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /** A replicated map and a cell against a sorted map and a variable, on one journal. */
 class ReplicatedMapProperties {

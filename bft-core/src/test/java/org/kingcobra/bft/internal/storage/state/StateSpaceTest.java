@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.util.wire.SpaceSummary;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.model.MalformedStateException;
-import org.kingcobra.bft.internal.codec.Codec;
 
 class StateSpaceTest {
     private final Journal journal = new Journal();

@@ -27,8 +27,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.storage.state.Journal;
-import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.model.MalformedStateException;
 
 /** A map equals a {@link TreeMap}, and a restored copy keeps the same pages and counts the same work. */
 class RunMapProperties {

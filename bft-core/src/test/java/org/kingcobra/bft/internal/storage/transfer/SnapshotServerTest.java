@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.storage.state.Page;
+import org.kingcobra.bft.internal.storage.state.StateImage;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskCheckpoint;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskChunk;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskManifest;
@@ -18,8 +20,6 @@ import org.kingcobra.bft.internal.storage.transfer.TransferMessage.FoundManifest
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.Gone;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage.NewestCheckpoint;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.internal.storage.state.Page;
-import org.kingcobra.bft.internal.storage.state.StateImage;
 
 /** Replica 3 of 4 serves states to its peers. */
 class SnapshotServerTest {

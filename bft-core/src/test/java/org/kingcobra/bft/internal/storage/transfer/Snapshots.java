@@ -10,10 +10,10 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /** States of a group of four replicas, with checkpoints that three have signed. */
 final class Snapshots {

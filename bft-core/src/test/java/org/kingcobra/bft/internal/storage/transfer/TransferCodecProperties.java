@@ -18,11 +18,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.kingcobra.bft.internal.util.wire.AskChunkProto;
-import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.util.wire.FoundManifestProto;
 import org.kingcobra.bft.internal.util.wire.ManifestProto;
 import org.kingcobra.bft.internal.util.wire.NewestCheckpointProto;
 import org.kingcobra.bft.internal.util.wire.TransferMessageProto;
+import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.model.Digest;
 
 /** The encoding of the messages of state transfer. */
