@@ -8,6 +8,7 @@ import static org.kingcobra.fusion.service.FusionRig.sensor;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -128,7 +129,8 @@ class DecodingProperties {
         FusionRig busy = busyRig();
         StateImage state = busy.harness.unwrap(BatchExecutor.class).snapshot();
         List<Page> pages = new ArrayList<>(state.pages());
-        byte[] bytes = pages.get(place % pages.size()).bytes().toByteArray();
+        byte[] page = pages.get(place % pages.size()).bytes().toByteArray();
+        byte[] bytes = Arrays.copyOf(page, Math.max(1, page.length));
         bytes[place % bytes.length] = value;
         pages.set(place % pages.size(), Page.of(ByteString.copyFrom(bytes)));
         SortedMap<String, Digest> roots = busy.harness.stateRoots();

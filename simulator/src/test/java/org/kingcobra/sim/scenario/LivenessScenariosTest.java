@@ -179,7 +179,7 @@ class LivenessScenariosTest {
     @Test
     void moreThanFFalseClocksMoveAgreedTime() {
         SimReport report = Simulation.run(Scenario.parse(
-                "v2:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.1.100000:2000000:beyond.clock20000:"
+                "v2:4:2:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.1.100000:2000000:beyond.clock20000:"
                         + "byz,1,1200000-ever,FALSE_TIME+byz,2,1200000-ever,FALSE_TIME"));
         String violations = report.violations().toString();
         assertTrue(violations.contains("agreed time is " + (1L << 53)), violations);

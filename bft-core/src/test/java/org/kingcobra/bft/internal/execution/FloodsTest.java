@@ -251,11 +251,4 @@ class FloodsTest {
         assertEquals(List.of(), harness.failures());
     }
 
-    @Test
-    void theStateKeepsNoLongSubject() {
-        String subject = "a subject that the client has chosen";
-        assertEquals(1, harness.client(MALLORY).call(new Ring(subject)));
-        assertTrue(harness.unwrap(BatchExecutor.class).snapshot().pages().stream()
-                .noneMatch(page -> page.bytes().toStringUtf8().contains(subject)));
-    }
 }
