@@ -250,5 +250,4 @@ class FloodsTest {
         assertEquals(1, harness.events().size());
         assertEquals(List.of(), harness.failures());
     }
-
 }
