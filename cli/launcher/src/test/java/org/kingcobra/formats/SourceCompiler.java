@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.tools.ToolProvider;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.Since;
 
 /** Compiles sources that a test has made, against the library and the validation annotations. */
@@ -28,6 +29,8 @@ public final class SourceCompiler {
         arguments.addAll(List.of(
                 "-cp",
                 locationOf(Since.class)
+                        + File.pathSeparator
+                        + locationOf(ClientId.class)
                         + File.pathSeparator
                         + locationOf(ByteString.class)
                         + File.pathSeparator
