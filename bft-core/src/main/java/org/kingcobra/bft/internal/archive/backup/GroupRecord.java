@@ -78,6 +78,16 @@ public record GroupRecord(
         return with(longer, services);
     }
 
+    /** Whether the two cannot describe one group. A shorter chain is only older. */
+    boolean contradicts(GroupRecord other) {
+        return !genesis.equals(other.genesis)
+                || !rules.equals(other.rules)
+                || chain.newestFirst().anyMatch(own -> !other.chain
+                        .numbered(own.number())
+                        .orElse(own)
+                        .equals(own));
+    }
+
     /** The part of a group's rules that decides what a batch executes. */
     public static ExecutionLimits executionLimits(GroupConfig.Rules rules) {
         return new ExecutionLimits(

@@ -100,8 +100,8 @@ public final class StoredGroup {
      *
      * @param known the only group to accept
      * @param historyId the only history to accept
-     * @throws IOException if a path cannot be opened, none is usable, or quorums have signed several histories. The message says
-     *     what to do
+     * @throws IOException if a path cannot be opened, none is usable, or they disagree about the group or its history. The
+     *     message says what to do
      */
     public StoredGroup(List<Path> paths, Optional<GroupRecord> known, Optional<Digest> historyId) throws IOException {
         this.known = known;
@@ -124,7 +124,21 @@ public final class StoredGroup {
                         + ": specify only the correct one, or add its line 'history: ID' to the group.yaml");
             }
         }
-        keepOnly(Optional.of(first.group().genesis()), Optional.of(first.historyId()));
+        keepOnly(Optional.empty(), Optional.of(first.historyId()));
+        requireOneRecord();
+    }
+
+    /** Without a trusted record, anybody can invent a genesis or rules. With an old one, retired keys can invent a chain. */
+    private void requireOneRecord() throws IOException {
+        List<GroupRecord> records = sources.stream().map(this::recordOf).toList();
+        for (int one = 0; one < records.size(); one++) {
+            int other = Iterables.indexOf(records, records.get(one)::contradicts);
+            if (other >= 0) {
+                throw new IOException(sources.get(one).source() + " and "
+                        + sources.get(other).source() + " describe the group differently: specify its newest"
+                        + " group.yaml, or only the sources that you trust");
+            }
+        }
     }
 
     private void read(Path path) {
