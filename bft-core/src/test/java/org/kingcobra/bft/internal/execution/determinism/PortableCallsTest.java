@@ -196,105 +196,38 @@ class PortableCallsTest {
         return value instanceof Collection<?> || !text.contains("@") ? text : "an object";
     }
 
-    private static List<Supplier<Object>> samples() {
+    private static Stream<List<?>> textsAndNumbers() {
+        return Stream.of(
+                List.of("", " a\u2003", "-12", "+1f", "1.9e22", "\u2c2f\u0130\u00df", "\u2c5f", "\u0661\u0662"),
+                List.of("\ud800", "2030-02-28", "10:00", "PT-0.5S", "P1M", "+01", "a\nb", 'a', '\u2c2f'),
+                List.of(-1, 0, 1, 2, 7, 16, 31, 2030, true, (byte) -1, (short) 9),
+                List.of(-1L, 0L, 3L, 86_399L, 1L << 40, Long.MIN_VALUE),
+                List.of(-0.0, 0.1, 0.5, -2.5, 2e23, 1.9e22, 4.9e-324, Double.NaN, 0.1f, 1.0e10f),
+                List.of(new BigDecimal("-0.015"), new BigDecimal("1E+3"), new BigDecimal("123456789012345678901.5")),
+                List.of(BigInteger.TEN, new BigInteger("-98765432109876543210")),
+                List.of(MathContext.DECIMAL64, RoundingMode.HALF_EVEN, Pattern.compile("(?i)\\w+|\\s"), Locale.ROOT),
+                List.of(UTF_8, new UUID(1, -2), HexFormat.of(), Base64.getDecoder(), Base64.getMimeEncoder()));
+    }
+
+    private static Stream<List<?>> times() {
         Instant instant = Instant.parse("2030-03-01T10:00:00.000900Z");
         OffsetDateTime offset = instant.atOffset(ZoneOffset.ofHoursMinutes(-3, -30));
+        return Stream.of(
+                List.of(instant.toString(), offset.toString()),
+                List.of(instant, instant.plusNanos(100_000), Instant.MIN, offset, offset.getOffset(), ZoneOffset.UTC),
+                List.of(LocalDate.from(offset), LocalDate.of(-4, 2, 29), Year.of(2028), YearMonth.of(2030, 2)),
+                List.of(LocalTime.from(offset), LocalDateTime.from(offset)),
+                List.of(OffsetTime.from(offset), ZonedDateTime.from(offset)),
+                List.of(MonthDay.of(2, 29), Month.MAY, DayOfWeek.SUNDAY),
+                List.of(Period.of(1, -14, 40), Duration.ofNanos(-1_500), Duration.ofDays(400)),
+                List.of(ChronoUnit.MILLIS, ChronoUnit.MONTHS, ChronoField.ALIGNED_WEEK_OF_YEAR),
+                List.of(DateTimeFormatter.ISO_LOCAL_DATE, DateTimeFormatter.ISO_INSTANT),
+                List.of(DateTimeFormatter.ISO_OFFSET_DATE_TIME));
+    }
+
+    private static List<Supplier<Object>> samples() {
         List<String> words = List.of("b", "a", "\u2c2f", "a");
-        Stream<Object> immutable = Stream.of(
-                        List.of(
-                                "",
-                                " a\u2003",
-                                "-12",
-                                "+1f",
-                                "1.9e22",
-                                "\u2c2f\u0130\u00df",
-                                "\u2c5f",
-                                "\u0661\u0662",
-                                "\ud800"),
-                        List.of(
-                                "2030-02-28",
-                                "10:00",
-                                "PT-0.5S",
-                                "P1M",
-                                "+01",
-                                instant.toString(),
-                                offset.toString(),
-                                "a\nb"),
-                        List.of(
-                                -1,
-                                0,
-                                1,
-                                2,
-                                7,
-                                16,
-                                31,
-                                2030,
-                                -1L,
-                                0L,
-                                3L,
-                                86_399L,
-                                1L << 40,
-                                Long.MIN_VALUE,
-                                'a',
-                                '\u2c2f'),
-                        List.of(
-                                -0.0,
-                                0.1,
-                                0.5,
-                                -2.5,
-                                2e23,
-                                1.9e22,
-                                4.9e-324,
-                                Double.NaN,
-                                0.1f,
-                                1.0e10f,
-                                true,
-                                (byte) -1,
-                                (short) 9),
-                        List.of(
-                                new BigDecimal("-0.015"),
-                                new BigDecimal("1E+3"),
-                                new BigDecimal("123456789012345678901.5")),
-                        List.of(
-                                BigInteger.TEN,
-                                new BigInteger("-98765432109876543210"),
-                                MathContext.DECIMAL64,
-                                RoundingMode.HALF_EVEN),
-                        List.of(
-                                instant,
-                                instant.plusNanos(100_000),
-                                Instant.MIN,
-                                offset,
-                                offset.getOffset(),
-                                ZoneOffset.UTC),
-                        List.of(
-                                LocalDate.from(offset),
-                                LocalDate.of(-4, 2, 29),
-                                LocalTime.from(offset),
-                                LocalDateTime.from(offset)),
-                        List.of(
-                                OffsetTime.from(offset),
-                                ZonedDateTime.from(offset),
-                                Year.of(2028),
-                                YearMonth.of(2030, 2)),
-                        List.of(
-                                MonthDay.of(2, 29),
-                                Month.MAY,
-                                DayOfWeek.SUNDAY,
-                                Period.of(1, -14, 40),
-                                Duration.ofNanos(-1_500)),
-                        List.of(
-                                Duration.ofDays(400),
-                                ChronoUnit.MILLIS,
-                                ChronoUnit.MONTHS,
-                                ChronoField.ALIGNED_WEEK_OF_YEAR),
-                        List.of(
-                                DateTimeFormatter.ISO_LOCAL_DATE,
-                                DateTimeFormatter.ISO_INSTANT,
-                                DateTimeFormatter.ISO_OFFSET_DATE_TIME),
-                        List.of(UTF_8, new UUID(1, -2), HexFormat.of(), Base64.getDecoder(), Base64.getMimeEncoder()),
-                        List.of(Pattern.compile("(?i)\\w+|\\s"), Locale.ROOT))
-                .flatMap(List::stream);
+        Stream<Object> immutable = Stream.concat(textsAndNumbers(), times()).flatMap(List::stream);
         Stream<Supplier<Object>> mutable = Stream.of(
                 () -> new byte[] {'a', (byte) 0xf0, (byte) 0x9f, 'b', (byte) 0xed, (byte) 0xa0, (byte) 0x80},
                 () -> new long[] {3, -1, 3},
