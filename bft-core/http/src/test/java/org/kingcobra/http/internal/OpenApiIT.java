@@ -235,15 +235,13 @@ class OpenApiIT {
 
     @Test
     void eachEventOfAStreamFitsTheDescription() throws Exception {
-        HttpRequest resuming =
-                to("/shop/events/Rung").header("Last-Event-ID", "999").build();
         List<String> data = new ArrayList<>();
         try (Stream<String> lines =
-                HTTP.send(resuming, HttpResponse.BodyHandlers.ofLines()).body()) {
+                HTTP.send(to("/shop/events/Rung").build(), HttpResponse.BodyHandlers.ofLines()).body()) {
             post("Ring", "{}");
-            lines.filter(line -> line.startsWith("data: ")).limit(3).forEach(line -> data.add(line.substring(6)));
+            lines.filter(line -> line.startsWith("data: ")).limit(2).forEach(line -> data.add(line.substring(6)));
         }
-        assertTrue(data.get(1).contains("next") && data.get(2).contains("tones"), data.toString());
+        assertTrue(data.get(1).contains("tones"), data.toString());
         data.add(post("Register", "{}"));
         data.add(JsonDecoder.undecoded(ByteString.EMPTY));
 

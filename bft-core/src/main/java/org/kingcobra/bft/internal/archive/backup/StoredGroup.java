@@ -116,7 +116,7 @@ public final class StoredGroup {
         List<StoredHistory> proven = sources.stream()
                 .filter(each -> each.isSigned(recordOf(each).chain()))
                 .toList();
-        StoredHistory first = Iterables.getFirst(proven, sources.get(0));
+        StoredHistory first = (proven.isEmpty() ? sources : proven).get(0);
         for (StoredHistory other : proven) {
             if (!other.historyId().equals(first.historyId())) {
                 throw new IOException(first.source() + " and " + other.source() + " hold several histories, "

@@ -642,12 +642,6 @@ public final class ClientCore<C> {
         flush(nowMicros);
     }
 
-    /** Submits a dispute about an event. */
-    public void accuse(ReplyCollector.Dispute dispute, long nowMicros) {
-        accusations.onDispute(dispute, nowMicros);
-        flush(nowMicros);
-    }
-
     private void addAccusation(ByteString command) {
         if (!hasEnded) {
             add(new RequestedOperation(CoreCommands.TAG, command), io.nobody(), NO_DEADLINE);

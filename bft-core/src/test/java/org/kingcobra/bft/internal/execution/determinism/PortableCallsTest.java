@@ -202,7 +202,8 @@ class PortableCallsTest {
                 List.of("\ud800", "2030-02-28", "10:00", "PT-0.5S", "P1M", "+01", "a\nb", 'a', '\u2c2f'),
                 List.of(-1, 0, 1, 2, 7, 16, 31, 2030, true, (byte) -1, (short) 9),
                 List.of(-1L, 0L, 3L, 86_399L, 1L << 40, Long.MIN_VALUE),
-                List.of(-0.0, 0.1, 0.5, -2.5, 2e23, 1.9e22, 4.9e-324, Double.NaN, 0.1f, 1.0e10f),
+                List.of(-0.0, 0.1, 0.5, -2.5, Double.MIN_VALUE, Double.NaN, 0.1f, 1.0e10f),
+                List.of(Double.valueOf("2e23"), Double.valueOf("1.9e22")),
                 List.of(new BigDecimal("-0.015"), new BigDecimal("1E+3"), new BigDecimal("123456789012345678901.5")),
                 List.of(BigInteger.TEN, new BigInteger("-98765432109876543210")),
                 List.of(MathContext.DECIMAL64, RoundingMode.HALF_EVEN, Pattern.compile("(?i)\\w+|\\s"), Locale.ROOT),
@@ -225,6 +226,7 @@ class PortableCallsTest {
                 List.of(DateTimeFormatter.ISO_OFFSET_DATE_TIME));
     }
 
+    @SuppressWarnings({"JdkObsolete", "UnnecessaryStringBuilder"}) // Services may use these classes.
     private static List<Supplier<Object>> samples() {
         List<String> words = List.of("b", "a", "\u2c2f", "a");
         Stream<Object> immutable = Stream.concat(textsAndNumbers(), times()).flatMap(List::stream);
