@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.internal.execution.determinism.DeterminismCheck;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.sim.Simulation;
@@ -87,7 +88,7 @@ class DeterminismCheckTest {
             finder = IntStream.rangeClosed(1, row.equals("a plain field") ? 100 : 3)
                             .allMatch(seed -> Simulation.run(Simulation.generate(seed, 4, workload), workload)
                                     .isClean())
-                    ? "nothing"
+                    ? finderOnAnotherRelease(factory(loader))
                     : "the simulator";
         } catch (IllegalArgumentException e) {
             assertContains("is not deterministic", e.toString());
@@ -102,6 +103,12 @@ class DeterminismCheckTest {
         assertContains(
                 "| " + finder + " |",
                 rows.stream().filter(line -> line.contains(row)).findFirst().orElseThrow());
+    }
+
+    private static String finderOnAnotherRelease(Function<Definition, ?> factory) {
+        return DeterminismCheck.unportableCalls(List.of(Services.mount(factory))).isPresent()
+                ? "the portability check"
+                : "nothing";
     }
 
     @ParameterizedTest
