@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import static java.util.Objects.requireNonNull;
 import static org.kingcobra.court.CourtFixture.key;
 
 import com.google.protobuf.ByteString;
@@ -135,7 +136,7 @@ final class Hearings {
 
     /** Returns the sealed vote of each arbiter. */
     Map<Integer, Vote> seal(long number, IntFunction<Vote> votes) {
-        CourtCase open = client(claimants.get(number)).call(new LookUpCase(number));
+        CourtCase open = client(requireNonNull(claimants.get(number))).call(new LookUpCase(number));
         int round = open.panels().size() - 1;
         Map<Integer, Vote> cast = new TreeMap<>();
         open.awaited().forEach(key -> cast.put(roll.indexOf(key), votes.apply(roll.indexOf(key))));
