@@ -187,6 +187,17 @@ final class Forger {
                 new Message.Decided(flawed(SignedKind.ACCEPT, sequence, Batch.EMPTY.digest()), Batch.EMPTY));
     }
 
+    /** A false decision of a batch that the group has decided. No quorum signs it, because that would be a real fork. */
+    private ByteString rival(long sequence) {
+        Flaw flaw = random.pick(Flaw.class);
+        Certificate signed = withFlaw(
+                flaw == Flaw.RETIRED_SIGNER ? Flaw.TOO_FEW_SIGNERS : flaw,
+                SignedKind.ACCEPT,
+                sequence,
+                Batch.EMPTY.digest());
+        return MessageCodec.encode(new Message.Decided(signed, Batch.EMPTY));
+    }
+
     /** The same batch, in which one answer is a refusal that the group has not given. */
     BatchOutcome withFalseAnswer(BatchOutcome batch, int leaf) {
         List<BatchOutcome.Answer> leaves = new ArrayList<>(batch.leaves());
@@ -442,7 +453,7 @@ final class Forger {
             List<ByteString> decisions = random.pick(parts).get(DECISION);
             decisions.add(random.below(decisions.size() + 1), real.get(i));
             if (random.below(8) == 0) {
-                decisions.addAll(0, List.of(decision(last - real.size() + 1 + i), flipped(real.get(i))));
+                decisions.addAll(0, List.of(rival(last - real.size() + 1 + i), flipped(real.get(i))));
                 decisions.add(real.get(i));
             }
         }
@@ -454,7 +465,7 @@ final class Forger {
         ListMultimap<Byte, ByteString> entries = entriesOf(file);
         List<ByteString> decisions = entries.get(DECISION);
         Batch other = Batch.of(List.of(ByteString.copyFromUtf8("the other branch")));
-        return MessageCodec.decode(Iterables.getLast(decisions, ByteString.EMPTY))
+        return MessageCodec.decode(decisions.isEmpty() ? ByteString.EMPTY : Iterables.getLast(decisions))
                 .map(last -> ((Message.Decided) last).certificate())
                 .filter(last -> last.slot().membership() == membership().id())
                 .map(last -> {
