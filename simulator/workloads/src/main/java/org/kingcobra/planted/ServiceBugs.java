@@ -18,7 +18,7 @@ final class ServiceBugs {
                         "forged-command-executed",
                         "an envelope's signature is required, but not verified",
                         in(
-                                "envelope.EnvelopeCheck",
+                                "execution.envelope.EnvelopeCheck",
                                 "return signatures.verify(form.envelope().client(), signed, form.signed().getSignature());",
                                 "return !form.signed().getSignature().isEmpty();")),
                 bug(
@@ -31,11 +31,11 @@ final class ServiceBugs {
                 bug(
                         "command-executed-again",
                         "the execution of an operation is not recorded",
-                        in("session.EnvelopeExecution", "run.ifPresent(session::remember);", "")),
+                        in("execution.session.EnvelopeExecution", "run.ifPresent(session::remember);", "")),
                 bug(
                         "floor-not-kept",
                         "a client's lower floor replaces a higher one",
-                        in("session.ClientSession", "if (newFloor > floor) {", "if (newFloor != floor) {")),
+                        in("execution.session.ClientSession", "if (newFloor > floor) {", "if (newFloor != floor) {")),
                 bug(
                         "order-of-arrival-in-state",
                         "a state's digest follows the order in which entries came",
@@ -50,11 +50,11 @@ final class ServiceBugs {
                 bug(
                         "snapshot-forgets-a-count",
                         "a restored replica counts envelopes from zero",
-                        in("session.ClientTable", "opened = Math.max(opened, restored.lastActive());", "")),
+                        in("execution.session.ClientTable", "opened = Math.max(opened, restored.lastActive());", "")),
                 bug(
                         "forgotten-client-acts-again",
                         "the operations of a client that was evicted from the client table can be executed again",
-                        in("session.ClientTable", "anybody.raiseFloor(drop(idle));", "drop(idle);")));
+                        in("execution.session.ClientTable", "anybody.raiseFloor(drop(idle));", "drop(idle);")));
     }
 
     static List<PlantedBug> instancesAndTime() {
@@ -63,7 +63,7 @@ final class ServiceBugs {
                         "forgotten-instance-acts-again",
                         "an instance that another instance of its key has evicted can execute its operations again",
                         in(
-                                "session.ClientTable",
+                                "execution.session.ClientTable",
                                 "return drop(Collections.min(sessionsOf(key), IDLE_FIRST));",
                                 "return 0 * drop(Collections.min(sessionsOf(key), IDLE_FIRST));")),
                 bug(
@@ -127,7 +127,7 @@ final class ServiceBugs {
                 bug(
                         "old-key-stays-valid",
                         "a replaced key still signs for its client",
-                        in("governance.PermittedClients", "parties.isCurrent(key) && isAdmitted", "isAdmitted")),
+                        in("execution.governance.PermittedClients", "parties.isCurrent(key) && isAdmitted", "isAdmitted")),
                 bug(
                         "new-key-is-a-new-client",
                         "services see a client's current key as its id, so a retry runs again and the coins stay behind",
@@ -135,11 +135,11 @@ final class ServiceBugs {
                 bug(
                         "recovery-forgets-new-keys",
                         "a recovered group knows only the first key of each client",
-                        in("governance.PermitTable", "clientsByKey.takeOver(old.clientsByKey);", "")),
+                        in("execution.governance.PermitTable", "clientsByKey.takeOver(old.clientsByKey);", "")),
                 bug(
                         "lost-permit-stops-the-repair",
                         "a request stops a replica that is still fetching the page with its sender's permit",
-                        in("governance.PermitTable", "isUnderRepair.getAsBoolean()", "false")));
+                        in("execution.governance.PermitTable", "isUnderRepair.getAsBoolean()", "false")));
     }
 
     static List<PlantedBug> coreCommands() {
@@ -147,11 +147,11 @@ final class ServiceBugs {
                 bug(
                         "equal-commands-join",
                         "a governed command without an id counts for any equal proposal, so a late one approves the next",
-                        in("governance.Approvals", "!command.hasRequest() || !command.getId().isEmpty()", "true")),
+                        in("execution.governance.Approvals", "!command.hasRequest() || !command.getId().isEmpty()", "true")),
                 bug(
                         "spare-approval-stays",
                         "a command uses up its own approvals only, so a spare one can later undo it",
-                        in("governance.Approvals", "!command.hasRequest() && isChange(other)", "false")),
+                        in("execution.governance.Approvals", "!command.hasRequest() && isChange(other)", "false")),
                 bug(
                         "rotation-without-the-old-key",
                         "a planned key rotation runs without the approval of its party, so a swapped card takes a rival's key",
@@ -162,7 +162,7 @@ final class ServiceBugs {
                 bug(
                         "turn-for-each-key",
                         "each key of a party has its own turn in the queues",
-                        in("governance.PartyKeys", "partyOfSigner(key).map(this::accountOf).orElse(key)", "key")),
+                        in("execution.governance.PartyKeys", "partyOfSigner(key).map(this::accountOf).orElse(key)", "key")),
                 bug(
                         "suspended-party-keeps-its-own-key",
                         "a suspended party still calls services with its own key",
@@ -179,18 +179,18 @@ final class ServiceBugs {
                         "convicted-standby-takes-over",
                         "a convicted standby may replace a voter",
                         in(
-                                "governance.Sanctions",
+                                "execution.governance.Sanctions",
                                 "holder.isStandby() && !sanctioned().contains(holder.key())",
                                 "holder.isStandby()")),
                 bug(
                         "unreachable-learner-votes",
                         "a learner asks for its vote before its peers have reached its address",
-                        in("replica.AddressCheck", "|| isConfirmed(nowMicros);", "|| true;")),
+                        in("node.replica.AddressCheck", "|| isConfirmed(nowMicros);", "|| true;")),
                 bug(
                         "standby-of-another-party-takes-over",
                         "a standby may replace the convicted voter of another party, and so gives its own a second vote",
                         in(
-                                "governance.Sanctions",
+                                "execution.governance.Sanctions",
                                 "partyOf(voter).equals(partyOf(newest().replicaIdOf(member)))",
                                 "true"),
                         new Edit("org.kingcobra.bft.membership.Configuration", "voting.add(party)", "true")),

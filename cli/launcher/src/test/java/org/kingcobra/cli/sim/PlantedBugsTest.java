@@ -1,5 +1,6 @@
 package org.kingcobra.cli.sim;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -185,7 +186,7 @@ class PlantedBugsTest {
                 new FutureTask<>(() -> search.renew(bug, stored.withSeed(stored.seed() + 1)));
         new Thread(task, "planted-search").start();
         try {
-            return Uninterruptibles.getUninterruptibly(task, limit).shownBy();
+            return requireNonNull(Uninterruptibles.getUninterruptibly(task, limit)).shownBy();
         } catch (TimeoutException e) {
             task.cancel(true); // Its workers stop after their current schedules.
             return Optional.empty();
