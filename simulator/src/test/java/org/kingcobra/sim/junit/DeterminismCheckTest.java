@@ -106,7 +106,8 @@ class DeterminismCheckTest {
     }
 
     private static String finderOnAnotherRelease(Function<Definition, ?> factory) {
-        return DeterminismCheck.unportableCalls(List.of(Services.mount(factory))).isPresent()
+        return DeterminismCheck.unportableCalls(List.of(Services.mount(factory)))
+                        .isPresent()
                 ? "the portability check"
                 : "nothing";
     }

@@ -127,7 +127,10 @@ final class ServiceBugs {
                 bug(
                         "old-key-stays-valid",
                         "a replaced key still signs for its client",
-                        in("execution.governance.PermittedClients", "parties.isCurrent(key) && isAdmitted", "isAdmitted")),
+                        in(
+                                "execution.governance.PermittedClients",
+                                "parties.isCurrent(key) && isAdmitted",
+                                "isAdmitted")),
                 bug(
                         "new-key-is-a-new-client",
                         "services see a client's current key as its id, so a retry runs again and the coins stay behind",
@@ -147,7 +150,10 @@ final class ServiceBugs {
                 bug(
                         "equal-commands-join",
                         "a governed command without an id counts for any equal proposal, so a late one approves the next",
-                        in("execution.governance.Approvals", "!command.hasRequest() || !command.getId().isEmpty()", "true")),
+                        in(
+                                "execution.governance.Approvals",
+                                "!command.hasRequest() || !command.getId().isEmpty()",
+                                "true")),
                 bug(
                         "spare-approval-stays",
                         "a command uses up its own approvals only, so a spare one can later undo it",
@@ -162,7 +168,10 @@ final class ServiceBugs {
                 bug(
                         "turn-for-each-key",
                         "each key of a party has its own turn in the queues",
-                        in("execution.governance.PartyKeys", "partyOfSigner(key).map(this::accountOf).orElse(key)", "key")),
+                        in(
+                                "execution.governance.PartyKeys",
+                                "partyOfSigner(key).map(this::accountOf).orElse(key)",
+                                "key")),
                 bug(
                         "suspended-party-keeps-its-own-key",
                         "a suspended party still calls services with its own key",

@@ -236,8 +236,8 @@ class OpenApiIT {
     @Test
     void eachEventOfAStreamFitsTheDescription() throws Exception {
         List<String> data = new ArrayList<>();
-        try (Stream<String> lines =
-                HTTP.send(to("/shop/events/Rung").build(), HttpResponse.BodyHandlers.ofLines()).body()) {
+        try (Stream<String> lines = HTTP.send(to("/shop/events/Rung").build(), HttpResponse.BodyHandlers.ofLines())
+                .body()) {
             post("Ring", "{}");
             lines.filter(line -> line.startsWith("data: ")).limit(2).forEach(line -> data.add(line.substring(6)));
         }

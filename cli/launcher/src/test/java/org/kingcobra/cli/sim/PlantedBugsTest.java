@@ -186,7 +186,8 @@ class PlantedBugsTest {
                 new FutureTask<>(() -> search.renew(bug, stored.withSeed(stored.seed() + 1)));
         new Thread(task, "planted-search").start();
         try {
-            return requireNonNull(Uninterruptibles.getUninterruptibly(task, limit)).shownBy();
+            return requireNonNull(Uninterruptibles.getUninterruptibly(task, limit))
+                    .shownBy();
         } catch (TimeoutException e) {
             task.cancel(true); // Its workers stop after their current schedules.
             return Optional.empty();

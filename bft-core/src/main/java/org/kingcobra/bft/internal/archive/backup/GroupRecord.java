@@ -82,10 +82,9 @@ public record GroupRecord(
     boolean contradicts(GroupRecord other) {
         return !genesis.equals(other.genesis)
                 || !rules.equals(other.rules)
-                || chain.newestFirst().anyMatch(own -> !other.chain
-                        .numbered(own.number())
-                        .orElse(own)
-                        .equals(own));
+                || chain.newestFirst()
+                        .anyMatch(own ->
+                                !other.chain.numbered(own.number()).orElse(own).equals(own));
     }
 
     /** The part of a group's rules that decides what a batch executes. */
