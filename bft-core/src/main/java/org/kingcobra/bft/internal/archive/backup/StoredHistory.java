@@ -27,7 +27,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * What a backup or a log claims to hold of one history. Nothing of it is verified yet.
+ * The part of one history that a backup or a log claims to hold. Nothing of it is verified yet.
  *
  * @param source the backup, or the folder with the log
  * @param states reads the state of one of the checkpoints; empty unless the files hold the state with its digest

@@ -88,7 +88,7 @@ final class PortableCalls {
 
     private PortableCalls() {}
 
-    /** What to write instead of a call or a static field; empty if it is portable. */
+    /** The safe replacement for a call or a static field; empty if it is portable. */
     static Optional<String> adviceFor(String signature, CodeSite site, ReachedCode reached) {
         if (isListed(signature) || hasPortableOperands(signature, site, reached)) {
             return Optional.empty();
