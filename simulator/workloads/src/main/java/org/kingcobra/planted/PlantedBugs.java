@@ -28,6 +28,7 @@ public final class PlantedBugs {
             .addAll(ServiceBugs.instancesAndTime())
             .addAll(ServiceBugs.convictions())
             .addAll(ServiceBugs.coreCommands())
+            .addAll(ServiceBugs.membership())
             .addAll(ServiceBugs.keys())
             .addAll(ServiceBugs.services())
             .addAll(ServiceBugs.deadlines())

@@ -179,7 +179,11 @@ final class ServiceBugs {
                 bug(
                         "party-edits-anothers-client",
                         "a party alone may permit the clients of other parties",
-                        in("execution.PermitService", "isOf(party, old) || mayMove", "true")),
+                        in("execution.PermitService", "isOf(party, old) || mayMove", "true")));
+    }
+
+    static List<PlantedBug> membership() {
+        return List.of(
                 bug(
                         "reply-of-another-history-convicts",
                         "a reply is judged without a look at its history",
