@@ -62,12 +62,11 @@ public final class Simulation {
      */
     public static Scenario generate(long seed, int replicas, String workloadName) {
         return StandaloneWorkload.named(workloadName)
-                .map(own -> own.withFaults(Scenario.builder()
-                        .replicas(replicas)
-                        .seed(seed)
-                        .workload(workloadName)
-                        .load(new ClientLoad(1, own.length(), 1, 0))
-                        .build()))
+                .map(own -> own.withFaults(Scenario.DEFAULT
+                        .withReplicas(replicas)
+                        .withSeed(seed)
+                        .withWorkload(workloadName)
+                        .with(new ClientLoad(1, own.length(), 1, 0))))
                 .orElseGet(() -> generate(seed, replicas, Workloads.named(workloadName)));
     }
 
@@ -90,21 +89,20 @@ public final class Simulation {
         if (workload instanceof MapWorkload) {
             plan = PlanGenerator.withRot(RandomStream.named(seed, "rot"), swarm, plan);
         }
-        Scenario generated = Scenario.builder()
-                .replicas(replicas)
-                .seed(seed)
-                .workload(workload.name())
-                .settings(swarm.settings()
+        Scenario generated = Scenario.DEFAULT
+                .withReplicas(replicas)
+                .withSeed(seed)
+                .withWorkload(workload.name())
+                .with(swarm.settings()
                         .with(SwarmParameters.shortcuts(RandomStream.named(seed, "shortcuts")))
                         .withDeferralBytesMax(SwarmParameters.deferralBytesMax(RandomStream.named(seed, "checkpoints")))
                         .withPingTimeoutMicros(swarm.pingTimeoutMicros(RandomStream.named(seed, "failover")))
                         .withTermMicros(swarm.termMicros(RandomStream.named(seed, "term"))))
-                .load(load(random, swarm)
+                .with(load(random, swarm)
                         .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)))
-                .healAtMicros(swarm.healAtMicros())
-                .plan(plan)
-                .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload, geography))
-                .build();
+                .healingAt(swarm.healAtMicros())
+                .with(plan)
+                .with(deployment(RandomStream.named(seed, "deployment"), swarm, workload, geography));
         if (generated.deployment().hasEmptyFolders()) {
             generated = generated.with(PlanGenerator.withOldCopies(RandomStream.named(seed, "copies"), plan));
         }

@@ -65,7 +65,7 @@ class GeographyTest {
 
     @Test
     void aRunInAGeographyTakesLongerAndCanBeReplayed() {
-        Scenario near = Scenario.builder().load(new ClientLoad(1, 2, 1, 0)).build();
+        Scenario near = Scenario.DEFAULT.with(new ClientLoad(1, 2, 1, 0));
         SimReport far = Simulation.run(near.in(Geography.parse("thin")));
 
         assertEquals(List.of(), far.violations());

@@ -44,15 +44,14 @@ class WorkloadsTest {
 
     private static Scenario scenario(String workload, int clients, long seed, FaultPlan plan) {
         ClientLoad load = new ClientLoad(clients, 100 / Math.max(1, clients), 8, 10_000);
-        return Scenario.builder()
-                .replicas(4)
-                .seed(seed)
-                .workload(workload)
-                .settings(SETTINGS)
-                .load(load)
-                .healAtMicros(HEAL_MICROS)
-                .plan(plan)
-                .build();
+        return Scenario.DEFAULT
+                .withReplicas(4)
+                .withSeed(seed)
+                .withWorkload(workload)
+                .with(SETTINGS)
+                .with(load)
+                .healingAt(HEAL_MICROS)
+                .with(plan);
     }
 
     @ParameterizedTest

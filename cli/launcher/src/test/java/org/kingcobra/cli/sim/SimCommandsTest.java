@@ -199,7 +199,7 @@ class SimCommandsTest {
 
     @Test
     void aStoredScheduleIsReplacedOnlyIfItDoesNotShowItsBug(@TempDir Path folder) throws IOException {
-        String harmless = "time-of-one-clock " + Scenario.builder().build() + "\n";
+        String harmless = "time-of-one-clock " + Scenario.DEFAULT + "\n";
         Path file = Files.writeString(folder.resolve("schedules.txt"), harmless + "deleted-bug " + aReplayString());
         String[] renew = {"sim", "planted", "--no-shrink", "--bug", "time-of-one-clock", "--renew", file.toString()};
         assertEquals(ExitCode.OK, CommandRun.of(renew).status());

@@ -68,19 +68,18 @@ public final class FaultFreeRuns {
                 .withTermMicros(Math.max(2 * timeout, generated.settings().termMicros()));
         ClientLoad load = generated.load();
         Deployment deployment = generated.deployment();
-        return generated.toBuilder()
-                .settings(settings)
-                .load(new ClientLoad(
+        return generated
+                .with(settings)
+                .with(new ClientLoad(
                         load.clients(),
                         load.operationsPerClient(),
                         load.operationsPerEnvelope(),
                         timeout / ENVELOPES_PER_TIMEOUT,
                         load.instances()))
-                .plan(new FaultPlan(faults))
-                .deployment(Deployment.PLAIN
+                .with(new FaultPlan(faults))
+                .with(Deployment.PLAIN
                         .with(deployment.durability())
                         .withClockMicros(deployment.clockMicros())
-                        .in(deployment.geography()))
-                .build();
+                        .in(deployment.geography()));
     }
 }

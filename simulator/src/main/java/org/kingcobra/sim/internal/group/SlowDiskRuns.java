@@ -44,17 +44,15 @@ public final class SlowDiskRuns {
     public static Scenario of(Scenario base, RandomStream random) {
         long endMicros = (8L + 2L * base.replicas()) * TIMEOUT_MICROS;
         ClientLoad load = base.load();
-        return base.toBuilder()
-                .settings(withTimers(base.settings()))
-                .load(new ClientLoad(
+        return base.with(withTimers(base.settings()))
+                .with(new ClientLoad(
                         load.clients(), load.operationsPerClient(), 1, endMicros / load.operationsPerClient()))
-                .healAtMicros(endMicros)
-                .plan(new FaultPlan(List.of(new Fault.DiskFault(
+                .healingAt(endMicros)
+                .with(new FaultPlan(List.of(new Fault.DiskFault(
                         random.below(base.replicas()),
                         new TimeSpan(random.below(3_000_000), endMicros),
                         random.pick(KINDS)))))
-                .deployment(Deployment.PLAIN)
-                .build();
+                .with(Deployment.PLAIN);
     }
 
     private static OrderSettings withTimers(OrderSettings settings) {

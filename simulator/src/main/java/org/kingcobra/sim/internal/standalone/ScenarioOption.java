@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.standalone;
 
+import static org.kingcobra.sim.scenario.Scenario.DEFAULT;
+
 import com.google.common.collect.Sets;
 import java.util.EnumSet;
 import java.util.Set;
@@ -17,8 +19,6 @@ public enum ScenarioOption {
     DEPLOYMENT("the deployment"),
     SETTINGS("the protocol settings"),
     CLIENTS("the client settings");
-
-    private static final Scenario DEFAULT = Scenario.builder().build();
 
     /** The number of replicas that leaves {@link #REPLICAS} unset. */
     public static final int DEFAULT_REPLICAS = DEFAULT.replicas();

@@ -157,15 +157,14 @@ class BrokenServiceTest {
 
     private static SimReport run(Factory factory, Observer watcher) {
         AtomicInteger instances = new AtomicInteger();
-        Scenario scenario = Scenario.builder()
-                .replicas(4)
-                .seed(1)
-                .workload("broken")
-                .settings(SETTINGS)
-                .load(new ClientLoad(1, 20, 1, 1_000))
-                .healAtMicros(100_000)
-                .plan(new FaultPlan(List.of()))
-                .build();
+        Scenario scenario = Scenario.DEFAULT
+                .withReplicas(4)
+                .withSeed(1)
+                .withWorkload("broken")
+                .with(SETTINGS)
+                .with(new ClientLoad(1, 20, 1, 1_000))
+                .healingAt(100_000)
+                .with(new FaultPlan(List.of()));
         return Simulation.run(
                 scenario,
                 new StateMachineWorkload(

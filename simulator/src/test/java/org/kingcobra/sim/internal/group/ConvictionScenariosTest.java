@@ -40,16 +40,15 @@ class ConvictionScenariosTest {
     private static final TimeSpan THROUGHOUT = new TimeSpan(0, HEAL_MICROS);
 
     private static Scenario scenario(int voters, int standbys, long seed, List<Fault> faults) {
-        return Scenario.builder()
-                .replicas(voters + standbys)
-                .seed(seed)
-                .workload("counter")
-                .settings(TestCluster.SETTINGS)
-                .load(new ClientLoad(3, 30, 2, 100_000))
-                .healAtMicros(HEAL_MICROS)
-                .plan(new FaultPlan(faults))
-                .deployment(Scenario.Deployment.PLAIN.withStandbys(standbys))
-                .build();
+        return Scenario.DEFAULT
+                .withReplicas(voters + standbys)
+                .withSeed(seed)
+                .withWorkload("counter")
+                .with(TestCluster.SETTINGS)
+                .with(new ClientLoad(3, 30, 2, 100_000))
+                .healingAt(HEAL_MICROS)
+                .with(new FaultPlan(faults))
+                .with(Scenario.Deployment.PLAIN.withStandbys(standbys));
     }
 
     private static SimReport run(Scenario scenario, Observer observer) {

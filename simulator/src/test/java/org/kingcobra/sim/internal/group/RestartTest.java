@@ -86,15 +86,14 @@ class RestartTest {
                     .withBatchesUpTo(8, 1 << 20)
                     .withPendingEnvelopesMax(256)
                     .withTimersMicros(250_000, 100_000, 1_000_000);
-            return Scenario.builder()
-                    .replicas(REPLICAS)
-                    .seed(seed)
-                    .workload("counter")
-                    .settings(settings)
-                    .load(new ClientLoad(4, 25, 4, 50_000))
-                    .healAtMicros(HEAL_MICROS)
-                    .plan(new FaultPlan(faults))
-                    .build();
+            return Scenario.DEFAULT
+                    .withReplicas(REPLICAS)
+                    .withSeed(seed)
+                    .withWorkload("counter")
+                    .with(settings)
+                    .with(new ClientLoad(4, 25, 4, 50_000))
+                    .healingAt(HEAL_MICROS)
+                    .with(new FaultPlan(faults));
         }
     }
 

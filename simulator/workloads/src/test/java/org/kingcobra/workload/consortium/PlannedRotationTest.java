@@ -50,10 +50,7 @@ class PlannedRotationTest {
         return assertDoesNotThrow(
                 () -> {
                     try (var consortium = new ConsortiumRun(
-                            Scenario.builder()
-                                    .seed(seed)
-                                    .load(new ClientLoad(1, 0, 1, 0))
-                                    .build(),
+                            Scenario.DEFAULT.withSeed(seed).with(new ClientLoad(1, 0, 1, 0)),
                             parties,
                             Files.createTempDirectory(folder, "life"),
                             new SimReport.Marks())) {

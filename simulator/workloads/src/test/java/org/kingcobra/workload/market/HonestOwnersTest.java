@@ -60,15 +60,14 @@ class HonestOwnersTest {
         ClientLoad load = new ClientLoad(CLIENTS, operationsEach, TOGETHER, THINK_MICROS);
         int runs = 0;
         while (actions(tally) < actionsMin || tally.of(Kind.CONVICTIONS) == 0) {
-            Scenario scenario = Scenario.builder()
-                    .replicas(4)
-                    .seed(runs++)
-                    .workload(market.name())
-                    .settings(SETTINGS)
-                    .load(load)
-                    .healAtMicros(0)
-                    .plan(FaultPlan.EMPTY)
-                    .build()
+            Scenario scenario = Scenario.DEFAULT
+                    .withReplicas(4)
+                    .withSeed(runs++)
+                    .withWorkload(market.name())
+                    .with(SETTINGS)
+                    .with(load)
+                    .healingAt(0)
+                    .with(FaultPlan.EMPTY)
                     .with(Deployment.PLAIN.withClockMicros(CLOCK_MICROS));
             SimReport report = Simulation.run(scenario, market);
             assertEquals(List.of(), report.violations(), scenario.toString());
