@@ -179,7 +179,7 @@ public final class Simulation {
     /** As {@link #run(Scenario, Workload)}, and passes each event of the run to an observer. */
     public static SimReport run(Scenario scenario, Workload workload, Observer observer) {
         workload.checkServices();
-        return new SimRun(scenario, workload).run(observer);
+        return new SimRun(scenario, workload, SimRun.TestOptions.NONE).run(observer);
     }
 
     /**

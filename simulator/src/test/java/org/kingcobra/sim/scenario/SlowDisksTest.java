@@ -38,7 +38,7 @@ class SlowDisksTest {
                         new Fault.DiskFault(replicaId, new TimeSpan(500_000, untilSeconds * 1_000_000), kind))));
         Set<Long> leaders = new TreeSet<>();
 
-        SimReport report = new SimRun(scenario, Workloads.named("counter")).run(event -> {
+        SimReport report = new SimRun(scenario, Workloads.named("counter"), SimRun.TestOptions.NONE).run(event -> {
             if (event instanceof SimEvent.Sent sent
                     && sent.from() == 0
                     && sent.atMicros() > 6_000_000

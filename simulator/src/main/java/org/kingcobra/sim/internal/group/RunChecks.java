@@ -22,6 +22,7 @@ import org.kingcobra.sim.internal.check.LeaderTermCheck;
 import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.check.RunContext.ReplicaView;
 import org.kingcobra.sim.internal.check.ServiceExceptionCheck;
+import org.kingcobra.sim.internal.check.StateComparison;
 import org.kingcobra.sim.internal.check.TimeFreshnessCheck;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Observer;
@@ -44,10 +45,10 @@ final class RunChecks implements Observer {
 
     /** Creates checks that demand no speed. */
     RunChecks(SimGroup group) {
-        this(group, FaultFreePeriod.NONE);
+        this(group, FaultFreePeriod.NONE, SimRun.TestOptions.NONE);
     }
 
-    RunChecks(SimGroup group, FaultFreePeriod calm) {
+    RunChecks(SimGroup group, FaultFreePeriod calm, SimRun.TestOptions test) {
         this.group = group;
         this.latest = new Message[group.replicaCount()];
         RunContext context = new RunContext(
@@ -66,11 +67,16 @@ final class RunChecks implements Observer {
                 tags,
                 group.session().model(),
                 (findings, order) -> ImmutableList.<Check>builder()
+                        .addAll(
+                                test.comparesStates()
+                                        ? List.of(new StateComparison(
+                                                group.settings().checkpointInterval(), findings))
+                                        : List.of())
                         .addAll(group.session().invariants(findings, order))
                         .add(new LeaderTermCheck(context, calm, findings))
                         .add(new FairSharesCheck(context, calm, findings))
                         .add(new TimeFreshnessCheck(context, clocks(), findings))
-                        .add(new ServiceExceptionCheck(group.workload()::expects, findings))
+                        .add(new ServiceExceptionCheck(test.isExpected().or(group.workload()::expects), findings))
                         .build());
     }
 

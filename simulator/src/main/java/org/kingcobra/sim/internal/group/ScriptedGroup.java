@@ -92,6 +92,7 @@ public final class ScriptedGroup {
                         settings,
                         Deployment.PLAIN.withSpareReplicas(ids)),
                 Optional.of(setup));
+        group.takeMountsFrom(id -> Optional.of(new InstalledRelease(replica(id).release())));
         injector = new FaultInjector(group, /* beyondBudget= */ false);
         injector.setSilent(id -> script.isSilent(replica(id).party));
         votes = new EquivocationCheck(id -> replica(id).isAccountable(), group::violate);
@@ -211,13 +212,7 @@ public final class ScriptedGroup {
     }
 
     /** A workload without clients, in which each replica runs the release that the script has installed. */
-    private final class InstalledRelease implements Workload, Session {
-        private final List<Mount> mounts;
-
-        InstalledRelease(List<Mount> mounts) {
-            this.mounts = mounts;
-        }
-
+    private record InstalledRelease(List<Mount> mounts) implements Workload, Session {
         @Override
         public String name() {
             return "script";
@@ -231,16 +226,6 @@ public final class ScriptedGroup {
         @Override
         public Session begin(Setting setting) {
             return this;
-        }
-
-        @Override
-        public Session inNewProcess(int replicaId) {
-            return new InstalledRelease(replica(replicaId).release());
-        }
-
-        @Override
-        public List<Mount> mounts() {
-            return mounts;
         }
 
         @Override

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
@@ -46,6 +47,7 @@ import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.internal.session.Session;
+import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
@@ -78,6 +80,7 @@ final class SimGroup {
     private final long seed;
     private final Shape shape;
     private final Optional<ScriptedGroup.Setup> setup;
+    private final Setting setting;
     private final Session session;
     private final GroupIdentities identities;
     private final SimMachines machines;
@@ -92,6 +95,7 @@ final class SimGroup {
     private final FaultBudget faulty =
             new FaultBudget(replicaId -> replicas.get(replicaId).durableMember());
     private BiConsumer<Integer, SimMessage> afterSending = (from, message) -> {};
+    private IntFunction<Optional<Workload>> copies = replicaId -> Optional.empty();
     private boolean hasSlowInstalls;
     private final ListMultimap<String, ByteString> publishedEvents = ArrayListMultimap.create();
 
@@ -122,9 +126,9 @@ final class SimGroup {
         network.watch(log::passed);
         network.setDepartures(from -> isReplica(from) ? replicas.get(from).spentMicros() : 0);
         boots = shape.deployment().pollsBoots() ? Optional.of(new GroupBoots(this)) : Optional.empty();
-        session = shape.workload()
-                .begin(identities.setting(
-                        shape.size(), queue::nowMicros, shape.deployment().clockMicros()));
+        setting = identities.setting(
+                shape.size(), queue::nowMicros, shape.deployment().clockMicros());
+        session = shape.workload().begin(setting);
         for (int replicaId = 0; replicaId < shape.replicas(); replicaId++) {
             addReplica(replicaId);
         }
@@ -510,9 +514,18 @@ final class SimGroup {
         return shape.replicas();
     }
 
+    /**
+     * Sets the workload from which each replica takes its mounts. The function is called at each start, and may load the
+     * classes again. If its result is empty, the replica uses the group's own workload.
+     */
+    void takeMountsFrom(IntFunction<Optional<Workload>> workloads) {
+        copies = workloads;
+    }
+
     /** The release that is installed on a replica, for one start. */
     List<Mount> mounts(int replicaId) {
-        Session process = session.inNewProcess(replicaId);
+        Session process =
+                copies.apply(replicaId).map(copy -> copy.begin(setting)).orElse(session);
         return isUpgraded() && !machines.isUpgraded(replicaId) ? process.earlierMounts() : process.mounts();
     }
 

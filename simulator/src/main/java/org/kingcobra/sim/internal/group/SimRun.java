@@ -6,6 +6,8 @@ import com.google.common.primitives.Longs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.FaultFreePeriod;
 import org.kingcobra.sim.internal.event.Observer;
@@ -39,13 +41,26 @@ public final class SimRun {
     /** Limits the extra time for follow-up operations, so that a run ends even if its clients never finish. */
     private static final int FOLLOW_UP_OPERATIONS_MAX = 10_000;
 
+    /**
+     * The additions of a user's test to a run.
+     *
+     * @param copies the workload with separate classes, for a replica that starts; empty if it shares the test's classes
+     * @param isExpected whether the test allows an exception of a service, beside those that its workload expects
+     * @param comparesStates whether the replicas' states are compared byte by byte, once in each checkpoint interval
+     */
+    public record TestOptions(
+            IntFunction<Optional<Workload>> copies, Predicate<Throwable> isExpected, boolean comparesStates) {
+        public static final TestOptions NONE =
+                new TestOptions(replicaId -> Optional.empty(), thrown -> false, /* comparesStates= */ false);
+    }
+
     private final Scenario scenario;
     private final SimGroup group;
     private final RunChecks checks;
     private final FaultInjector injector;
     private long answeredOperations;
 
-    public SimRun(Scenario scenario, Workload workload) {
+    public SimRun(Scenario scenario, Workload workload, TestOptions test) {
         ClientLoad load = scenario.load();
         Size size =
                 workload.sizeFor(new Size(load.clients(), load.operationsPerClient(), load.operationsPerEnvelope()));
@@ -59,8 +74,9 @@ public final class SimRun {
                 new SimGroup.Shape(
                         scenario.replicas(), workload, size, pace, scenario.settings(), scenario.deployment()));
         group.slowDownInstalls();
+        group.takeMountsFrom(test.copies());
         FaultFreePeriod calm = FaultFreeRuns.period(scenario, workload, group.connections()::transitMicrosMax);
-        this.checks = new RunChecks(group, calm);
+        this.checks = new RunChecks(group, calm, test);
         if (!scenario.deployment().geography().isNone()) {
             group.observe(new TrafficBound(
                     scenario.replicas(), scenario.settings().window(), calm.untilMicros(), group::violate));

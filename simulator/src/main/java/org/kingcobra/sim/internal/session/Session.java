@@ -19,11 +19,6 @@ public interface Session {
         return mounts();
     }
 
-    /** The session from which a replica takes its mounts. It is asked at each start, and may load the classes again. */
-    default Session inNewProcess(int replicaId) {
-        return this;
-    }
-
     /**
      * Creates the program of an honest client.
      *
