@@ -22,14 +22,12 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.StateComparison.Bytes;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
-import org.kingcobra.sim.internal.event.Model.Order;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
 import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Actor.Script;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
-import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.internal.session.SimpleSession;
 
 /**
  * The workload of any state machine. Every replica has an instance. One more instance executes the operations once and
@@ -57,31 +55,15 @@ public record StateMachineWorkload(
     @Override
     public Session begin(Setting setting) {
         MachineRules rules = new MachineRules(alone.get());
-        return new Session() {
-            @Override
-            public List<Mount> mounts() {
-                return List.of(Mount.of(machine));
-            }
-
-            @Override
-            public Actor actor(int client, RandomStream random) {
-                return new Script(
+        return new SimpleSession(
+                List.of(Mount.of(machine)),
+                (client, random) -> new Script(
                         setting.size(),
                         random,
                         number -> new RequestedOperation(
-                                Mount.STATE_MACHINE_TAG, generator.payload(client, number, random)));
-            }
-
-            @Override
-            public Model model() {
-                return rules;
-            }
-
-            @Override
-            public List<Check> invariants(Violations findings, Order order) {
-                return List.of(rules.reportingTo(findings));
-            }
-        };
+                                Mount.STATE_MACHINE_TAG, generator.payload(client, number, random))),
+                rules,
+                (findings, order) -> List.of(rules.reportingTo(findings)));
     }
 
     /**

@@ -3,7 +3,6 @@ package org.kingcobra.workload;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
@@ -12,15 +11,10 @@ import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionService;
-import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.Model;
-import org.kingcobra.sim.internal.event.Model.Order;
-import org.kingcobra.sim.internal.event.Violations;
-import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
-import org.kingcobra.sim.internal.session.Size;
-import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.internal.session.SimpleSession;
 import org.kingcobra.sim.workload.Workload;
 
 /** Sensors of one quantity. The last ones are faulty in random ways, and they are as many as the channel tolerates. */
@@ -41,7 +35,13 @@ public final class SensorWorkload implements Workload {
     public Session begin(Setting setting) {
         List<ClientId> sensors =
                 setting.clients().isEmpty() ? setting.genesis().replicas().subList(0, 1) : setting.clients();
-        return new Measuring(setting.size(), sensors, FusionConfig.first(CHANNEL, sensors.get(0), rules(sensors)));
+        FusionConfig config = FusionConfig.first(CHANNEL, sensors.get(0), rules(sensors));
+        int honest = sensors.size() - config.rules().tau();
+        return new SimpleSession(
+                List.of(FusionService.MOUNT, ChannelOwnerService.MOUNT),
+                (client, random) -> new SensorActor(client, sensors, setting.size(), random, config, client >= honest),
+                Model.NONE,
+                (findings, order) -> List.of(new SensorInvariants(config, honest, findings)));
     }
 
     /** Uses the largest tau that this number of sensors allows. */
@@ -57,39 +57,5 @@ public final class SensorWorkload implements Workload {
                 Estimator.BI_MIDPOINT,
                 ROUNDS,
                 1);
-    }
-
-    private static final class Measuring implements Session {
-        private final Size size;
-        private final List<ClientId> sensors;
-        private final FusionConfig config;
-        private final int honest;
-
-        Measuring(Size size, List<ClientId> sensors, FusionConfig config) {
-            this.size = size;
-            this.sensors = sensors;
-            this.config = config;
-            this.honest = sensors.size() - config.rules().tau();
-        }
-
-        @Override
-        public List<Mount> mounts() {
-            return List.of(FusionService.MOUNT, ChannelOwnerService.MOUNT);
-        }
-
-        @Override
-        public Actor actor(int client, RandomStream random) {
-            return new SensorActor(client, sensors, size, random, config, client >= honest);
-        }
-
-        @Override
-        public Model model() {
-            return Model.NONE;
-        }
-
-        @Override
-        public List<Check> invariants(Violations findings, Order order) {
-            return List.of(new SensorInvariants(config, honest, findings));
-        }
     }
 }

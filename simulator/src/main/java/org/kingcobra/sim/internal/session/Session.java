@@ -40,7 +40,7 @@ public interface Session {
         return 0;
     }
 
-    /** A new model, in the state in which the services begin. */
+    /** The model of this run, in the state in which the services begin. */
     Model model();
 
     /**

@@ -8,6 +8,7 @@ import org.kingcobra.sim.internal.event.Violations;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Session;
 import org.kingcobra.sim.internal.session.Setting;
+import org.kingcobra.sim.internal.session.SimpleSession;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Workload;
@@ -45,27 +46,7 @@ abstract class SingleServiceWorkload implements Workload {
 
     @Override
     public final Session begin(Setting setting) {
-        SingleServiceWorkload workload = this;
-        return new Session() {
-            @Override
-            public List<Mount> mounts() {
-                return List.of(mount());
-            }
-
-            @Override
-            public Actor actor(int client, RandomStream random) {
-                return workload.actor(client, setting.size(), random);
-            }
-
-            @Override
-            public Model model() {
-                return workload.model();
-            }
-
-            @Override
-            public List<Check> invariants(Violations findings, Model.Order order) {
-                return workload.invariants(findings, order);
-            }
-        };
+        return new SimpleSession(
+                List.of(mount()), (client, random) -> actor(client, setting.size(), random), model(), this::invariants);
     }
 }
