@@ -1,8 +1,11 @@
 package org.kingcobra.workload;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
@@ -16,6 +19,7 @@ import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.Reading;
+import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -24,14 +28,22 @@ import org.kingcobra.sim.random.RandomStream;
  * sensor owns the channel, and is also the bridge of {@link BridgedSensors} and of the {@link ChannelOwnerService},
  * whose channel it tries to delete.
  */
-final class SensorActor extends ServiceUser {
+final class SensorActor implements Actor {
     private static final int OWNER = 0;
     private static final int ONE_IN_ASKS = 8;
     /** The largest error of a false reading. Some false readings overlap the honest ones, and some do not. */
     private static final int ERROR_MAX = 2 * Measurand.WIDTH_MAX;
 
+    private final int me;
+    private final List<ClientId> all;
+    private final Size size;
+    private final RandomStream random;
     private final FusionConfig config;
     private final boolean isFaulty;
+    /** A handler for each unanswered operation. Answers arrive in the order of sending. */
+    private final ArrayDeque<Consumer<Reply>> readers = new ArrayDeque<>();
+
+    private int asked;
     private boolean isOpen;
     private boolean waits;
     private long round = 1;
@@ -39,7 +51,10 @@ final class SensorActor extends ServiceUser {
     private long forDepot;
 
     SensorActor(int me, List<ClientId> all, Size size, RandomStream random, FusionConfig config, boolean isFaulty) {
-        super(me, all, size, random);
+        this.me = me;
+        this.all = all;
+        this.size = size;
+        this.random = random;
         this.config = config;
         this.isFaulty = isFaulty;
     }
@@ -50,7 +65,7 @@ final class SensorActor extends ServiceUser {
         if (waits || isDone()) {
             return envelope;
         }
-        if (me == OWNER && hasNotBegun()) {
+        if (me == OWNER && asked == 0) {
             ask(envelope, new CreateChannel(config.channel(), config.rules()));
             ask(envelope, new CreateChannel(BridgedSensors.CHANNEL, BridgedSensors.rules(config.owner())));
             ask(envelope, new ChannelOwnerService.OpenDepot());
@@ -81,6 +96,22 @@ final class SensorActor extends ServiceUser {
 
     private void ask(List<RequestedOperation> envelope, Request<?> request) {
         ask(envelope, RequestedOperation.of(request), reply -> {});
+    }
+
+    private void ask(List<RequestedOperation> envelope, RequestedOperation operation, Consumer<Reply> reader) {
+        envelope.add(operation);
+        readers.add(reader);
+        asked++;
+    }
+
+    @Override
+    public void answered(List<Reply> replies) {
+        replies.forEach(reply -> readers.remove().accept(reply));
+    }
+
+    @Override
+    public boolean isDone() {
+        return asked >= size.operations();
     }
 
     private Request<?> inquiry() {
