@@ -10,7 +10,7 @@ import java.util.List;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Generates numbers, durations and dates. Most are small, so that requests concern the same entries. The others lie on boundaries. */
-final class ScalarGenerator {
+record ScalarGenerator(RandomStream random, Magnitude magnitude) {
     /**
      * The numbers of one run. Most runs have no extreme values, because one huge balance hides all bugs that need an empty
      * account.
@@ -38,14 +38,6 @@ final class ScalarGenerator {
     private static final List<Integer> DAYS = List.of(1, 1, 2, 3, 7, 14, 30, 31, 90, 365);
 
     private static final List<String> OFFSETS = List.of("Z", "Z", "+01:00", "-08:00", "+05:45", "+14:00");
-
-    private final RandomStream random;
-    private final Magnitude magnitude;
-
-    ScalarGenerator(RandomStream random, Magnitude magnitude) {
-        this.random = random;
-        this.magnitude = magnitude;
-    }
 
     private boolean takesLarge() {
         return magnitude.compareTo(Magnitude.SMALL) > 0 && random.below(3) == 0;

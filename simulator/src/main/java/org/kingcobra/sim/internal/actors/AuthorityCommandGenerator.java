@@ -27,18 +27,8 @@ import org.kingcobra.sim.random.RandomStream;
  * Generates the commands of the authority. Most fit the group, and the others have one flaw. For {@code REQUEST} and
  * {@code FREE_STORAGE}, the result is an empty command.
  */
-final class AuthorityCommandGenerator {
+record AuthorityCommandGenerator(RandomStream random, ReplayMaterial material, Supplier<ClientId> newKey) {
     private static final int VOTERS_TYPICAL_MAX = 7;
-
-    private final RandomStream random;
-    private final ReplayMaterial material;
-    private final Supplier<ClientId> newKey;
-
-    AuthorityCommandGenerator(RandomStream random, ReplayMaterial material, Supplier<ClientId> newKey) {
-        this.random = random;
-        this.material = material;
-        this.newKey = newKey;
-    }
 
     private boolean onceIn(int times) {
         return random.below(times) == 0;

@@ -33,16 +33,8 @@ import org.kingcobra.sim.internal.kernel.DelegatingIdentity;
 import org.kingcobra.sim.random.RandomStream;
 
 /** Generates accusations. Half of them hold a real proof against the signer, and the others have one flaw. */
-final class EvidenceGenerator {
+record EvidenceGenerator(RandomStream random, ReplayMaterial material) {
     private static final int FLAWS = 8;
-
-    private final RandomStream random;
-    private final ReplayMaterial material;
-
-    EvidenceGenerator(RandomStream random, ReplayMaterial material) {
-        this.random = random;
-        this.material = material;
-    }
 
     private boolean onceIn(int times) {
         return random.below(times) == 0;

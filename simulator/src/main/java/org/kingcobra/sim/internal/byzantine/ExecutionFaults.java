@@ -93,7 +93,7 @@ final class ExecutionFaults {
      * Falsifies each reply, in a form that is meant to escape a conviction. All replicas with this behavior give the
      * same false result.
      */
-    static final class EvasiveReplies implements Misbehavior {
+    record EvasiveReplies(BehaviorContext context) implements Misbehavior {
         private enum Form {
             TRUE_BATCH,
             EARLIER_BATCH,
@@ -106,12 +106,6 @@ final class ExecutionFaults {
         }
 
         private static final ByteString FALSE_RESULT = ByteString.copyFromUtf8("false result");
-
-        private final BehaviorContext context;
-
-        EvasiveReplies(BehaviorContext context) {
-            this.context = context;
-        }
 
         @Override
         public SignedReply insteadOfSigned(SignedReply honest) {

@@ -13,16 +13,8 @@ import org.kingcobra.sim.random.RandomStream;
  * Changes one field of an encoded message. It makes a small change, as most faults of real programs do (ByzzFuzz,
  * OOPSLA 2023), or sets an extreme value.
  */
-final class MessageMutation {
+record MessageMutation(RandomStream random, boolean isSmall) {
     private static final List<Long> ODD = List.of(0L, 1L, -1L, 1L << 31, Long.MAX_VALUE, Long.MIN_VALUE, 1L << 62);
-
-    private final RandomStream random;
-    private final boolean isSmall;
-
-    private MessageMutation(RandomStream random, boolean isSmall) {
-        this.random = random;
-        this.isSmall = isSmall;
-    }
 
     /** Changes a number by one, changes one byte, or duplicates or drops one element. */
     static MessageMutation small(RandomStream random) {

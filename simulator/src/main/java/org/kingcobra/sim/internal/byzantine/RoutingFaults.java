@@ -11,13 +11,7 @@ final class RoutingFaults {
     private RoutingFaults() {}
 
     /** Sends a false leader hint in place of each true one, and another one with each request and each answer. */
-    static final class FalseHints implements Misbehavior {
-        private final BehaviorContext context;
-
-        FalseHints(BehaviorContext context) {
-            this.context = context;
-        }
-
+    record FalseHints(BehaviorContext context) implements Misbehavior {
         @Override
         public Optional<LeaderHint> insteadOfHint(LeaderHint honest) {
             return Optional.of(falseHint());

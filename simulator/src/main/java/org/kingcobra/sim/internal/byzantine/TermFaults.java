@@ -59,13 +59,7 @@ final class TermFaults {
     }
 
     /** Adds to each STATUS a SUSPECT, a STOP and a PROPOSE for the next regency that it would lead. */
-    static final class Usurpation implements Misbehavior {
-        private final BehaviorContext context;
-
-        Usurpation(BehaviorContext context) {
-            this.context = context;
-        }
-
+    record Usurpation(BehaviorContext context) implements Misbehavior {
         @Override
         public List<Message> instead(int to, Message honest) {
             if (honest instanceof Message.Status status) {

@@ -16,13 +16,7 @@ final class VoteFaults {
     private VoteFaults() {}
 
     /** Votes for two values at once, in either order, and sends an ACCEPT with its WRITE. */
-    static final class DoubleVote implements Misbehavior {
-        private final BehaviorContext context;
-
-        DoubleVote(BehaviorContext context) {
-            this.context = context;
-        }
-
+    record DoubleVote(BehaviorContext context) implements Misbehavior {
         @Override
         public List<Message> instead(int to, Message honest) {
             if (!(honest instanceof Message.VoteMessage cast) || !context.isOwn(cast.vote())) {
@@ -45,14 +39,8 @@ final class VoteFaults {
     }
 
     /** Sends the votes of others with a changed kind, slot, value or signer, and its own votes under their ids. */
-    static final class Impersonation implements Misbehavior {
+    record Impersonation(BehaviorContext context) implements Misbehavior {
         private static final int SIGNATURE_BYTES = 64;
-
-        private final BehaviorContext context;
-
-        Impersonation(BehaviorContext context) {
-            this.context = context;
-        }
 
         @Override
         public void heard(int from, Message message) {

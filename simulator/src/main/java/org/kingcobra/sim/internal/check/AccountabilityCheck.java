@@ -48,17 +48,7 @@ final class AccountabilityCheck {
      * Checks {@code no-false-accusation}: no honest replica is accused, even an amnesiac one, and all evidence
      * convinces an outsider.
      */
-    static final class Accuracy implements Check {
-        private final SignedEnvelopes asked;
-        private final RunContext context;
-        private final Violations findings;
-
-        Accuracy(SignedEnvelopes asked, RunContext context, Violations findings) {
-            this.asked = asked;
-            this.context = context;
-            this.findings = findings;
-        }
-
+    record Accuracy(SignedEnvelopes asked, RunContext context, Violations findings) implements Check {
         @Override
         public void on(SimEvent event) {
             if (event instanceof Reported reported) {

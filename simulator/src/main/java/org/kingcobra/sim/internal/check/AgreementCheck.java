@@ -141,17 +141,12 @@ final class AgreementCheck implements Check {
         findings.add(new Violation(ID, atMicros, replicaId, sequence, what));
     }
 
-    /** Describes the first command for which two replicas had different results. */
-    static final class Divergence {
-        private final Executed one;
-        private final Executed other;
-
-        /** @param one the execution that was there first */
-        private Divergence(Executed one, Executed other) {
-            this.one = one;
-            this.other = other;
-        }
-
+    /**
+     * Describes the first command for which two replicas had different results.
+     *
+     * @param one the execution that was there first
+     */
+    record Divergence(Executed one, Executed other) {
         static String between(Executed one, Executed other) {
             return new Divergence(one, other).describe();
         }

@@ -30,13 +30,7 @@ final class ClientChecks {
      * Checks {@code liveness}: once all is healed, every operation of an honest client ends within a bound, which the
      * simulation sets.
      */
-    static final class Liveness implements Check {
-        private final Violations findings;
-
-        Liveness(Violations findings) {
-            this.findings = findings;
-        }
-
+    record Liveness(Violations findings) implements Check {
         @Override
         public void on(SimEvent event) {
             if (event instanceof RunEnded ended) {

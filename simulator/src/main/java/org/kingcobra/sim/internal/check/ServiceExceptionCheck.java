@@ -20,7 +20,7 @@ import org.kingcobra.sim.internal.event.Violations;
  * Checks {@code service-never-throws}: no service throws an unexpected exception, in a command, a read, a timer, a
  * listener or a snapshot.
  */
-public final class ServiceExceptionCheck implements Check {
+public record ServiceExceptionCheck(Predicate<Throwable> isExpected, Violations findings) implements Check {
     private static final InvariantId ID = SERVICE_NEVER_THROWS;
     private static final int FRAMES_MAX = 12;
     /** The packages of the code that calls services and tests. Their frames end a stack. */
@@ -29,14 +29,6 @@ public final class ServiceExceptionCheck implements Check {
             "org.kingcobra.bft.internal.execution.governance.",
             "org.kingcobra.bft.internal.execution.session.",
             "org.kingcobra.sim.service.");
-
-    private final Predicate<Throwable> isExpected;
-    private final Violations findings;
-
-    public ServiceExceptionCheck(Predicate<Throwable> isExpected, Violations findings) {
-        this.isExpected = isExpected;
-        this.findings = findings;
-    }
 
     @Override
     public void on(SimEvent event) {

@@ -151,13 +151,7 @@ final class RunChecks implements Observer {
     }
 
     /** The replicas of a group, as its invariants see them. */
-    static final class GroupReplicas implements ReplicaView {
-        private final SimGroup group;
-
-        GroupReplicas(SimGroup group) {
-            this.group = group;
-        }
-
+    record GroupReplicas(SimGroup group) implements ReplicaView {
         @Override
         public boolean isFaulty(int replicaId) {
             return group.isFaulty(replicaId);

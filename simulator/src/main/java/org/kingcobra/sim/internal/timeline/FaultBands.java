@@ -11,16 +11,7 @@ import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.scenario.Scenario;
 
 /** The faults that affect each node at each moment, for the background of its column. */
-final class FaultBands {
-
-    private final Scenario scenario;
-    private final long healedMicros;
-
-    FaultBands(Scenario scenario, long healedMicros) {
-        this.scenario = scenario;
-        this.healedMicros = healedMicros;
-    }
-
+record FaultBands(Scenario scenario, long healedMicros) {
     /** A sentence for each fault that affects the node at this time. */
     List<String> at(int node, long atMicros) {
         List<String> faults = new ArrayList<>();

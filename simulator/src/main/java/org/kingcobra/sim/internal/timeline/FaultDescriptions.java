@@ -11,13 +11,7 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 
 /** A fault as a sentence. */
-final class FaultDescriptions {
-    private final int replicas;
-
-    private FaultDescriptions(int replicas) {
-        this.replicas = replicas;
-    }
-
+record FaultDescriptions(int replicas) {
     /** Describes a fault with its time. */
     static String of(Fault fault, int replicas) {
         return when(fault.during()) + ": " + what(fault, replicas);
