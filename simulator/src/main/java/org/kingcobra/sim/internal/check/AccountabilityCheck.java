@@ -61,19 +61,17 @@ final class AccountabilityCheck {
         }
 
         private void onReported(Reported event) {
-            long atMicros = event.atMicros();
-            int replicaId = event.replicaId();
             Evidence evidence = event.evidence();
             if (context.isAccountable(evidence.accused())) {
-                add(atMicros, replicaId, evidence, "there is evidence against an honest one");
+                add(event, "there is evidence against an honest one");
             }
-            if (context.isCorrect(replicaId) && !context.proves().test(evidence)) {
-                add(atMicros, replicaId, evidence, "the evidence proves nothing");
+            if (context.isCorrect(event.replicaId()) && !context.proves().test(evidence)) {
+                add(event, "the evidence proves nothing");
             }
-            if (context.isCorrect(replicaId)
+            if (context.isCorrect(event.replicaId())
                     && evidence instanceof Evidence.ForgedEnvelope forged
                     && isSigned(forged)) {
-                add(atMicros, replicaId, evidence, "the envelope that it proposed was signed by its client");
+                add(event, "the envelope that it proposed was signed by its client");
             }
         }
 
@@ -112,23 +110,20 @@ final class AccountabilityCheck {
         /** A suspicion is no proof, but it must not hit an honest replica either. */
         private void onSuspected(Suspected event) {
             if (context.isAccountable(event.suspect())) {
-                findings.add(new Violation(
+                findings.add(
                         NO_FALSE_ACCUSATION,
-                        event.atMicros(),
-                        event.replicaId(),
-                        0,
+                        event,
                         "replica " + event.replicaId() + " suspects replica " + event.suspect() + ", which is honest: "
-                                + event.reason()));
+                                + event.reason());
             }
         }
 
-        private void add(long atMicros, int replicaId, Evidence evidence, String what) {
-            findings.add(new Violation(
+        private void add(Reported event, String what) {
+            findings.add(
                     NO_FALSE_ACCUSATION,
-                    atMicros,
-                    replicaId,
-                    0,
-                    "replica " + replicaId + " reports replica " + evidence.accused() + ": " + what));
+                    event,
+                    "replica " + event.replicaId() + " reports replica "
+                            + event.evidence().accused() + ": " + what);
         }
     }
 

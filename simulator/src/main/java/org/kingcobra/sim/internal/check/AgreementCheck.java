@@ -61,17 +61,15 @@ final class AgreementCheck implements Check {
     private void onExecuted(Executed event) {
         Optional<Executed> first = history.add(event);
         first.filter(one -> !one.chainHead().equals(event.chainHead()))
-                .ifPresent(one ->
-                        add(event.atMicros(), event.replicaId(), event.sequence(), Divergence.between(one, event)));
+                .ifPresent(one -> findings.add(ID, event, Divergence.between(one, event)));
     }
 
     private void onStateHashed(StateHashed event) {
         StateHashed first = states.putIfAbsent(event.sequence(), event);
         if (first != null && !first.state().equals(event.state())) {
-            add(
-                    event.atMicros(),
-                    event.replicaId(),
-                    event.sequence(),
+            findings.add(
+                    ID,
+                    event,
                     "replica " + event.replicaId() + " and replica " + first.replicaId()
                             + " have different states"
                             + (findings.has(ID) ? "" : ", although no reply until then differed"));
@@ -240,14 +238,9 @@ final class AgreementCheck implements Check {
         }
 
         private void onDiverged(Diverged event) {
-            int replicaId = event.replicaId();
-            divergedAt.put(replicaId, event.sequence());
-            findings.add(new Violation(
-                    AGREEMENT,
-                    event.atMicros(),
-                    replicaId,
-                    event.sequence(),
-                    "replica " + replicaId + " has diverged from a quorum, and has noticed"));
+            divergedAt.put(event.replicaId(), event.sequence());
+            findings.add(
+                    AGREEMENT, event, "replica " + event.replicaId() + " has diverged from a quorum, and has noticed");
         }
 
         private void onRestored(Restored event) {

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.storage.log.RetainedSegments;
 import org.kingcobra.bft.internal.storage.log.VoteRing;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
@@ -150,7 +149,6 @@ final class DiskBounds implements Check {
     }
 
     private void onUsageSampled(UsageSampled event) {
-        long atMicros = event.atMicros();
         int replicaId = event.replicaId();
         ReplicaHistory here = replicas.get(replicaId);
         SimDisk disk = context.view().disk(replicaId);
@@ -160,8 +158,8 @@ final class DiskBounds implements Check {
                 .ifPresent(now -> here.regencies.merge(now.membership(), now.regency(), Math::max));
         DiskUse all = disk.use();
         DiskUse ring = disk.ringUse();
-        expect(atMicros, replicaId, ring, allowedRing(disk));
-        checkRetired(atMicros, replicaId, disk);
+        expect(event, ring, allowedRing(disk));
+        checkRetired(event, disk);
         DiskUse use = new DiskUse(all.bytes() - ring.bytes(), all.files() - ring.files(), all.oldestMicros());
         int enough = here.settled.size() - SETTLED_NEEDED;
         long behind = 0;
@@ -170,14 +168,13 @@ final class DiskBounds implements Check {
             behind = oldest.sequence();
             if (here.isBehind(oldest, use.oldestMicros())) {
                 add(
-                        atMicros,
-                        replicaId,
+                        event,
                         use,
                         "one of which is from " + use.oldestMicros() + " us, before the checkpoint at " + behind
                                 + ", after which " + (SETTLED_NEEDED - 1) + " have settled");
             }
         }
-        expect(atMicros, replicaId, use, allowed(disk, here, behind));
+        expect(event, use, allowed(disk, here, behind));
     }
 
     /**
@@ -199,13 +196,13 @@ final class DiskBounds implements Check {
     }
 
     /** The limit counts records. Each file also has a header. */
-    private void checkRetired(long atMicros, int replicaId, SimDisk disk) {
+    private void checkRetired(UsageSampled event, SimDisk disk) {
         DiskUse use = new DiskUse(disk.retiredBytes(), disk.retiredCount(), 0);
         long allowed = (long) STATE_BYTES_PER_HEAD_BYTE * disk.largestFile("snapshot-")
                 + (long) RetainedSegments.SPARE_SEGMENTS * RunContext.SEGMENT_BYTES
                 + (long) use.files() * disk.largestWrite("log-");
         if (use.bytes() > allowed) {
-            add(atMicros, replicaId, use, "of " + allowed + " for lagging peers");
+            add(event, use, "of " + allowed + " for lagging peers");
         }
     }
 
@@ -217,18 +214,16 @@ final class DiskBounds implements Check {
         return new DiskUse(files * fileBytes + (long) notes * disk.largestFile("diverged-"), files + notes, 0);
     }
 
-    private void expect(long atMicros, int replicaId, DiskUse use, DiskUse allowed) {
+    private void expect(UsageSampled event, DiskUse use, DiskUse allowed) {
         if (use.bytes() > allowed.bytes() || use.files() > allowed.files()) {
-            add(atMicros, replicaId, use, "of " + allowed.bytes() + " in " + allowed.files());
+            add(event, use, "of " + allowed.bytes() + " in " + allowed.files());
         }
     }
 
-    private void add(long atMicros, int replicaId, DiskUse use, String what) {
-        findings.add(new Violation(
+    private void add(UsageSampled event, DiskUse use, String what) {
+        findings.add(
                 BOUNDED_RESOURCES,
-                atMicros,
-                replicaId,
-                0,
-                "its disk keeps " + use.bytes() + " bytes in " + use.files() + " files, " + what));
+                event,
+                "its disk keeps " + use.bytes() + " bytes in " + use.files() + " files, " + what);
     }
 }

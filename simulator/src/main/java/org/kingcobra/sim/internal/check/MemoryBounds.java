@@ -4,7 +4,6 @@ import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.node.replica.ResourceUsage;
-import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.event.Check;
 import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
@@ -46,24 +45,20 @@ final class MemoryBounds implements Check {
     }
 
     private void onUsageSampled(UsageSampled event) {
-        long atMicros = event.atMicros();
-        int replicaId = event.replicaId();
         ResourceUsage usage = event.usage();
         expect(
-                atMicros,
-                replicaId,
+                event,
                 "pending envelopes",
                 usage.pendingEnvelopes(),
                 context.settings().pendingEnvelopesMax());
-        long snapshots = stableBefore.containsKey(replicaId) ? 2 : 1;
-        expect(atMicros, replicaId, "open sequences", usage.openSequences(), snapshots * context.openMax());
-        expect(atMicros, replicaId, "states", usage.states(), context.statesMax());
+        long snapshots = stableBefore.containsKey(event.replicaId()) ? 2 : 1;
+        expect(event, "open sequences", usage.openSequences(), snapshots * context.openMax());
+        expect(event, "states", usage.states(), context.statesMax());
     }
 
-    private void expect(long atMicros, int replicaId, String what, long kept, long most) {
-        if (context.isHonest(replicaId) && kept > most) {
-            findings.add(new Violation(
-                    BOUNDED_RESOURCES, atMicros, replicaId, 0, "it keeps " + kept + " " + what + " of " + most));
+    private void expect(UsageSampled event, String what, long kept, long most) {
+        if (context.isHonest(event.replicaId()) && kept > most) {
+            findings.add(BOUNDED_RESOURCES, event, "it keeps " + kept + " " + what + " of " + most);
         }
     }
 }

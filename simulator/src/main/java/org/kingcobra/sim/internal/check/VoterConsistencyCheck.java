@@ -59,10 +59,9 @@ final class VoterConsistencyCheck implements Check {
     private void onJudged(Judged event) {
         Judged first = verdicts.putIfAbsent(new Question(event.sequence(), event.batch()), event);
         if (first != null && first.verdict() != event.verdict()) {
-            add(
-                    event.atMicros(),
-                    event.replicaId(),
-                    event.sequence(),
+            findings.add(
+                    VOTERS_ARE_CONSISTENT,
+                    event,
                     "replica " + event.replicaId() + " takes a batch for " + event.verdict() + ", and replica "
                             + first.replicaId() + " for " + first.verdict());
         }

@@ -35,6 +35,11 @@ public sealed interface SimEvent {
     /** An event at one replica, which may be Byzantine. */
     sealed interface AtReplica extends SimEvent {
         int replicaId();
+
+        /** The sequence that the event concerns, or 0 if it concerns none. */
+        default long sequence() {
+            return 0;
+        }
     }
 
     /** A node has sent a message, which may never arrive. A Byzantine replica may still alter or drop it. */
@@ -72,6 +77,7 @@ public sealed interface SimEvent {
             envelopes = ImmutableList.copyOf(envelopes);
         }
 
+        @Override
         public long sequence() {
             return execution.sequence();
         }

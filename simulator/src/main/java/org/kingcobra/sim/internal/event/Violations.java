@@ -22,9 +22,9 @@ public final class Violations {
         }
     }
 
-    /** Adds a violation that a replica shows by executing a batch. */
-    public void add(InvariantId invariant, SimEvent.Executed batch, String what) {
-        add(new Violation(invariant, batch.atMicros(), batch.replicaId(), batch.sequence(), what));
+    /** Adds a violation at the time, the replica and the sequence of an event. */
+    public void add(InvariantId invariant, SimEvent.AtReplica event, String what) {
+        add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 
     /** Whether an invariant was violated. */
