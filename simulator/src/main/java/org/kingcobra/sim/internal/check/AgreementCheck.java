@@ -231,7 +231,8 @@ final class AgreementCheck implements Check {
             } else if (event instanceof CheckpointStable stable) {
                 onCheckpointStable(stable);
             } else if (event instanceof Crashed crashed) {
-                onCrashed(crashed);
+                // The replica restarts from its disk, and notices again if that state is wrong.
+                divergedAt.remove(crashed.replicaId());
             } else if (event instanceof RunEnded ended) {
                 onRunEnded(ended);
             }
@@ -252,11 +253,6 @@ final class AgreementCheck implements Check {
         private void onCheckpointStable(CheckpointStable event) {
             divergedAt.computeIfPresent(
                     event.replicaId(), (unused, diverged) -> event.sequence() > diverged ? null : diverged);
-        }
-
-        /** The replica restarts from its disk, and notices again if that state is wrong. */
-        private void onCrashed(Crashed event) {
-            divergedAt.remove(event.replicaId());
         }
 
         private void onRunEnded(RunEnded event) {

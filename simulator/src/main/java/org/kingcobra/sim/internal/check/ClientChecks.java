@@ -198,16 +198,10 @@ final class ClientChecks {
 
         @Override
         public void on(SimEvent event) {
-            if (event instanceof Answered answered) {
-                onAnswered(answered);
+            if (event instanceof Answered answered && !isKnown(answered)) {
+                unknown.add(answered); // An earlier batch may still be unknown.
             } else if (event instanceof RunEnded) {
                 onRunEnded();
-            }
-        }
-
-        private void onAnswered(Answered event) {
-            if (!isKnown(event)) {
-                unknown.add(event); // An earlier batch may still be unknown.
             }
         }
 

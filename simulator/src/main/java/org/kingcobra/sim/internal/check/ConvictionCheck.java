@@ -55,28 +55,18 @@ final class ConvictionCheck implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Started started) {
-            onStarted(started);
-        } else if (event instanceof ReplyReceived received) {
-            onReplyReceived(received);
+        if (event instanceof Started started && !context.isAccountable(started.replicaId())) {
+            deceived.add(started.replicaId());
+        } else if (event instanceof ReplyReceived received && isBlameless(received.replica())) {
+            unjudged = Optional.of(received);
         } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
             onSent(sent.atMicros(), sent.from(), ordering.message());
         } else if (event instanceof Executed executed) {
             onExecuted(executed);
-        } else if (event instanceof RunEnded) {
-            onRunEnded();
-        }
-    }
-
-    private void onStarted(Started event) {
-        if (!context.isAccountable(event.replicaId())) {
-            deceived.add(event.replicaId());
-        }
-    }
-
-    private void onReplyReceived(ReplyReceived event) {
-        if (isBlameless(event.replica())) {
-            unjudged = Optional.of(event);
+        } else if (event instanceof RunEnded && !findings.has(AGREEMENT)) {
+            // A service that is not deterministic convicts honest replicas, and the invariant agreement reports that
+            // cause.
+            found.values().forEach(findings::add);
         }
     }
 
@@ -164,12 +154,5 @@ final class ConvictionCheck implements Check {
                         event.replicaId(),
                         event.sequence(),
                         rule + ": " + details));
-    }
-
-    /** A service that is not deterministic convicts honest replicas, and {@code agreement} reports that cause. */
-    private void onRunEnded() {
-        if (!findings.has(AGREEMENT)) {
-            found.values().forEach(findings::add);
-        }
     }
 }

@@ -98,8 +98,9 @@ final class LeaderTimeoutCheck implements Check {
     public void on(SimEvent event) {
         if (event instanceof RequestArrived arrived) {
             onRequestArrived(arrived);
-        } else if (event instanceof Judged judged) {
-            onJudged(judged);
+        } else if (event instanceof Judged judged && judged.verdict() == Verdict.VALID) {
+            // A replica votes for a valid batch at once, although the vote reaches its disk later.
+            replicas.get(judged.replicaId()).voted.putIfAbsent(judged.sequence(), now(judged.replicaId()));
         } else if (event instanceof Started started) {
             onStarted(started);
         } else if (event instanceof Executed executed) {
@@ -119,13 +120,6 @@ final class LeaderTimeoutCheck implements Check {
         if (!replicas.get(replicaId).envelopes.containsKey(envelope)
                 && !context.view().isSpent(replicaId, envelope)) {
             replicas.get(replicaId).envelopes.putIfAbsent(envelope, now(replicaId));
-        }
-    }
-
-    /** A replica votes for a valid batch at once, although the vote reaches its disk later. */
-    private void onJudged(Judged event) {
-        if (event.verdict() == Verdict.VALID) {
-            replicas.get(event.replicaId()).voted.putIfAbsent(event.sequence(), now(event.replicaId()));
         }
     }
 

@@ -116,7 +116,8 @@ final class Reexecution implements Check, Order {
         if (event instanceof Executed) {
             onExecuted();
         } else if (event instanceof RunEnded) {
-            onRunEnded();
+            // A nondeterministic service differs from its model too, but the invariant agreement names the cause.
+            suspicion.filter(unused -> !findings.has(AGREEMENT)).ifPresent(findings::add);
         }
     }
 
@@ -126,11 +127,6 @@ final class Reexecution implements Check, Order {
                 new OneBatch(next).replay();
             }
         }
-    }
-
-    /** A nondeterministic service differs from its model too, but {@code agreement} names the cause. */
-    private void onRunEnded() {
-        suspicion.filter(unused -> !findings.has(AGREEMENT)).ifPresent(findings::add);
     }
 
     private void violation(InvariantId invariant, Executed event, String what) {

@@ -66,8 +66,8 @@ final class CoverageMarkObserver implements Observer {
             onExecuted(executed);
         } else if (event instanceof StateHashed hashed) {
             checkpointAtMicros = hashed.atMicros();
-        } else if (event instanceof Restored restored) {
-            onRestored(restored);
+        } else if (event instanceof Restored restored && !group.isByzantine(restored.replicaId())) {
+            group.reach(Mark.STATE_TRANSFERRED);
         } else if (event instanceof Reported reported) {
             onReported(reported);
         } else if (event instanceof UsageSampled sampled) {
@@ -77,7 +77,8 @@ final class CoverageMarkObserver implements Observer {
         } else if (event instanceof Restarted restarted) {
             onRestarted(restarted);
         } else if (event instanceof Healed) {
-            onHealed();
+            // Healing restarts every crashed replica, so those restarts earn no mark.
+            healed = true;
         }
     }
 
@@ -163,12 +164,6 @@ final class CoverageMarkObserver implements Observer {
         }
     }
 
-    private void onRestored(Restored event) {
-        if (!group.isByzantine(event.replicaId())) {
-            group.reach(Mark.STATE_TRANSFERRED);
-        }
-    }
-
     private void onReported(Reported event) {
         if (!group.isByzantine(event.replicaId())) {
             group.reach(
@@ -213,10 +208,5 @@ final class CoverageMarkObserver implements Observer {
         if (!healed && !group.isByzantine(event.replicaId())) {
             group.reach(event.disk().forgetsVotes() ? Mark.RESTARTED_WITHOUT_DISK : Mark.RESTARTED_FROM_DISK);
         }
-    }
-
-    /** Healing restarts every crashed replica, so those restarts earn no mark. */
-    private void onHealed() {
-        healed = true;
     }
 }

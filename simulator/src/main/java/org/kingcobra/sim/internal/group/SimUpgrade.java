@@ -195,7 +195,8 @@ final class SimUpgrade extends OperatorScript {
         if (event instanceof Executed executed) {
             onExecuted(executed);
         } else if (event instanceof VersionMissing missing) {
-            onVersionMissing(missing);
+            stopped.set(missing.replicaId());
+            group.reach(Mark.STOPPED_WITHOUT_VERSION);
         }
     }
 
@@ -231,11 +232,6 @@ final class SimUpgrade extends OperatorScript {
                     service.name() + " switches to version " + service.activeVersion() + " although " + able
                             + " voters can have announced it, and " + needed + " must"));
         }
-    }
-
-    private void onVersionMissing(VersionMissing event) {
-        stopped.set(event.replicaId());
-        group.reach(Mark.STOPPED_WITHOUT_VERSION);
     }
 
     /** To be called when the run is over. */

@@ -92,16 +92,10 @@ final class MarketInvariants implements Check {
 
     @Override
     public void on(SimEvent event) {
-        if (event instanceof Signed signed) {
-            onSigned(signed);
+        if (event instanceof Signed signed && !signed.honest()) {
+            dishonest.add(signed.envelope().client());
         } else if (event instanceof Executed executed) {
             onExecuted(executed);
-        }
-    }
-
-    private void onSigned(Signed event) {
-        if (!event.honest()) {
-            dishonest.add(event.envelope().client());
         }
     }
 
