@@ -47,7 +47,7 @@ public final class Draw {
         this.random = random;
         this.client = client;
         this.context = context;
-        this.group = context.group();
+        this.group = context.group;
     }
 
     /**
@@ -129,7 +129,7 @@ public final class Draw {
      * @return the names of all parties; in a run with few clients, the last parties have no client
      */
     public List<String> parties() {
-        return context.parties();
+        return context.parties;
     }
 
     /**
@@ -191,7 +191,7 @@ public final class Draw {
      * @return a random matching answer, with a bias toward recent ones; empty if there is none yet
      */
     public <T> Optional<T> earlierOfAnyClient(Class<T> type) {
-        return pickRecent(context.answers().stream()
+        return pickRecent(context.answers.stream()
                 .filter(type::isInstance)
                 .map(type::cast)
                 .toList());
@@ -237,7 +237,7 @@ public final class Draw {
      * those calls refer to.
      */
     private Object any(RecordCodec<?> codec) {
-        List<List<ValuePart>> all = context.calls();
+        List<List<ValuePart>> all = context.calls;
         List<List<ValuePart>> reused = new ArrayList<>();
         if (!all.isEmpty()) {
             reused.add(all.get(random.below(Math.min(RECENT_CALLS, all.size())))); // often one of the set-up

@@ -328,7 +328,7 @@ final class SequenceGenerator {
     /** An instant or a date that one of the last calls has mentioned; 0 if there is none. */
     private long recentMomentMicros() {
         List<Instant> moments = new ArrayList<>();
-        for (ValuePart part : Iterables.concat(Iterables.limit(Lists.reverse(context.calls()), 8))) {
+        for (ValuePart part : Iterables.concat(Iterables.limit(Lists.reverse(context.calls), 8))) {
             if (part.value() instanceof Instant instant) {
                 moments.add(instant);
             } else if (part.value() instanceof ChronoLocalDate date) {

@@ -113,17 +113,17 @@ final class MarketInvariants implements Check {
         checked = event.sequence();
         event.execution().leaves().forEach(leaf -> privacy(event, leaf));
         if (order.lastSequence() == checked) {
-            known.model().running().endBatch(event.executor().outageMicros());
+            known.model().running.endBatch(event.executor().outageMicros());
             money(event);
             rounds(event);
             convictions(event);
-            known.model().court().compare(event.executor());
+            known.model().court.compare(event.executor());
         } else {
             known.model().takeSettled(); // the deal ended long ago, so others may hold the coins by now
-            known.model().cheats().takeProven();
+            known.model().cheats.takeProven();
         }
         known.model().takeWrong().forEach(what -> findings.add(DEADLINES_ARE_MET, event, what));
-        known.model().court().takeWrong().forEach(wrong -> findings.add(wrong.invariant(), event, wrong.what()));
+        known.model().court.takeWrong().forEach(wrong -> findings.add(wrong.invariant(), event, wrong.what()));
         known.failures().stream()
                 .filter(thrown -> !dishonest.contains(thrown.at()))
                 .forEach(thrown -> findings.add(SERVICE_NEVER_THROWS, event, "a client class threw " + thrown.what()));
@@ -189,10 +189,10 @@ final class MarketInvariants implements Check {
         long promised = known.model().open().values().stream()
                         .mapToLong(deal -> deal.coin().value())
                         .sum()
-                + known.model().court().escrowedForClaims();
+                + known.model().court.escrowedForClaims();
         long ofTrades = known.model()
-                .routing()
-                .escrowed(known.model().running(), event.executor().service(CourtService.class));
+                .routing
+                .escrowed(known.model().running, event.executor().service(CourtService.class));
         long escrowed = ledger.supply().escrowed();
         if (escrowed != promised + ofTrades) {
             findings.add(
@@ -223,22 +223,22 @@ final class MarketInvariants implements Check {
         event.execution().leaves().stream()
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
                 .flatMap(leaf -> ExecutorOutput.event(leaf, ClosedRound.class).stream())
-                .flatMap(round -> known.model().rounds().wrong(round).stream())
+                .flatMap(round -> known.model().rounds.wrong(round).stream())
                 .forEach(what -> findings.add(FUSION_IS_SOUND, event, what));
     }
 
     private void hear(BatchOutcome.Answer leaf) {
         MarketModel model = known.model();
-        eventIn(leaf, Verdict.class).ifPresent(model.court()::heard);
+        eventIn(leaf, Verdict.class).ifPresent(model.court::heard);
         eventIn(leaf, Received.class).ifPresent(model::heard);
         eventIn(leaf, MarketEvents.RequestOpened.class).ifPresent(model::heard);
         eventIn(leaf, MarketEvents.RequestClosed.class).ifPresent(model::heard);
         eventIn(leaf, TradeSettled.class).ifPresent(model::heard);
-        eventIn(leaf, DisputingService.ClaimSettled.class).ifPresent(model.court()::heard);
+        eventIn(leaf, DisputingService.ClaimSettled.class).ifPresent(model.court::heard);
     }
 
     private void convictions(Executed event) {
-        for (ClientId key : known.model().court().proven()) {
+        for (ClientId key : known.model().court.proven()) {
             boolean isNew = convicted.add(key);
             if (isNew && !dishonest.contains(key)) {
                 findings.add(NO_FALSE_ACCUSATION, event, key + " is convicted by a proof, and is honest");
@@ -246,7 +246,7 @@ final class MarketInvariants implements Check {
                 known.tally().count(ActivityCounts.Kind.CONVICTIONS);
             }
         }
-        for (Proven proven : known.model().cheats().takeProven()) {
+        for (Proven proven : known.model().cheats.takeProven()) {
             known.tally().count(ActivityCounts.Kind.PROOFS);
             if (!convicted.contains(proven.cheat())) {
                 findings.add(

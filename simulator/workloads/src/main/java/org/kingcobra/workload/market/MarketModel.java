@@ -68,12 +68,14 @@ final class MarketModel implements Model {
     private final TreeMap<EscrowId, Deal> open = new TreeMap<>();
     private final List<Settled> settled = new ArrayList<>();
     private final List<String> wrong = new ArrayList<>();
-    private final RunningTime running;
+
+    final RunningTime running;
+    final RoutingModel routing = new RoutingModel(wrong);
+    final RoundModel rounds = new RoundModel();
+    final FraudModel cheats = new FraudModel();
+    final CourtModel court;
+
     private final QueueModel queue;
-    private final RoutingModel routing = new RoutingModel(wrong);
-    private final RoundModel rounds = new RoundModel();
-    private final FraudModel cheats = new FraudModel();
-    private final CourtModel court;
     private final ActivityCounts tally;
 
     /**
@@ -93,26 +95,6 @@ final class MarketModel implements Model {
 
     SortedMap<EscrowId, Deal> open() {
         return open;
-    }
-
-    RoutingModel routing() {
-        return routing;
-    }
-
-    RoundModel rounds() {
-        return rounds;
-    }
-
-    FraudModel cheats() {
-        return cheats;
-    }
-
-    CourtModel court() {
-        return court;
-    }
-
-    RunningTime running() {
-        return running;
     }
 
     long nowMicros() {
