@@ -2,8 +2,9 @@ package org.kingcobra.sim.internal.group;
 
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,14 +31,7 @@ import org.kingcobra.sim.report.Mark;
 
 /** Injects the faults of a plan into a group, until {@link #heal} is called. */
 final class FaultInjector {
-    private record Condition(String what, int replicaId) implements Comparable<Condition> {
-        @Override
-        public int compareTo(Condition other) {
-            return Comparator.comparing(Condition::what)
-                    .thenComparing(Condition::replicaId)
-                    .compare(this, other);
-        }
-    }
+    private record Condition(String what, int replicaId) {}
 
     private final SimGroup group;
     private final boolean beyondBudget;
@@ -48,7 +42,7 @@ final class FaultInjector {
     private final List<Fault.Clog> clogs = new ArrayList<>();
     private final TreeMap<FaultKind, Long> counts = new TreeMap<>();
     private final TreeMap<Integer, CrashPoint> crashPoints = new TreeMap<>();
-    private final TreeMap<Condition, Integer> conditions = new TreeMap<>();
+    private final Map<Condition, Integer> conditions = new HashMap<>(); // never iterated
     private final Set<Integer> rotting = new TreeSet<>();
     private final Set<Integer> refusingWrites = new TreeSet<>();
     private final CrashPointMapper occasions = new CrashPointMapper();

@@ -2,10 +2,12 @@ package org.kingcobra.sim.internal.kernel;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.IntToLongFunction;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.random.RandomStream;
@@ -81,20 +83,14 @@ public final class SimNetwork<M> {
         }
     }
 
-    private record Link(int from, int to) implements Comparable<Link> {
-        @Override
-        public int compareTo(Link other) {
-            int byFrom = Integer.compare(from, other.from);
-            return byFrom != 0 ? byFrom : Integer.compare(to, other.to);
-        }
-    }
+    private record Link(int from, int to) {}
 
     private final RandomStream random;
     private final List<Receiver<M>> receivers = new ArrayList<>();
     private final List<Tap<M>> taps = new ArrayList<>();
     private final Corruption<M> corruption;
-    private final TreeMap<Link, ArrayDeque<M>> clogged = new TreeMap<>();
-    private final TreeSet<Link> damaged = new TreeSet<>();
+    private final Map<Link, ArrayDeque<M>> clogged = new HashMap<>(); // never iterated
+    private final Set<Link> damaged = new HashSet<>(); // never iterated
     private Wire<M> wire = (from, to, message) -> {};
     private IntToLongFunction departureMicros = from -> 0;
     private LinkPolicy policy = LinkPolicy.RELIABLE;
