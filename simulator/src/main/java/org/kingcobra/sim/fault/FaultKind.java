@@ -1,5 +1,6 @@
 package org.kingcobra.sim.fault;
 
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
 
@@ -53,17 +54,13 @@ public enum FaultKind {
             Fault.ClientFault.class,
             text -> new Fault.ClientFault(text.node(), text.window(), text.constant(ClientFaultKind.class)));
 
-    private interface Reader {
-        Fault read(FaultText fields);
-    }
-
     private final String code;
     private final Class<? extends Fault> type;
 
     @SuppressWarnings("ImmutableEnumChecker") // The readers have no state.
-    private final Reader read;
+    private final Function<FaultText, Fault> read;
 
-    FaultKind(String code, Class<? extends Fault> type, Reader read) {
+    FaultKind(String code, Class<? extends Fault> type, Function<FaultText, Fault> read) {
         this.code = code;
         this.type = type;
         this.read = read;
@@ -74,7 +71,7 @@ public enum FaultKind {
     }
 
     Fault read(FaultText fields) {
-        return read.read(fields);
+        return read.apply(fields);
     }
 
     static FaultKind of(Fault fault) {

@@ -2,6 +2,7 @@ package org.kingcobra.sim.fault;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Enums;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
@@ -102,11 +103,9 @@ final class FaultText {
     }
 
     <E extends Enum<E>> E constant(Class<E> type) {
-        String name = next("one of " + Arrays.toString(type.getEnumConstants()));
-        return Arrays.stream(type.getEnumConstants())
-                .filter(constant -> constant.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> unexpected("one of " + Arrays.toString(type.getEnumConstants()), name));
+        String expected = "one of " + Arrays.toString(type.getEnumConstants());
+        String name = next(expected);
+        return Enums.getIfPresent(type, name).toJavaUtil().orElseThrow(() -> unexpected(expected, name));
     }
 
     /** This last field is optional. */
