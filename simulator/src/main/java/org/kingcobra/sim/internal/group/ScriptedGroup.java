@@ -111,7 +111,7 @@ public final class ScriptedGroup {
      */
     public ScriptedReplica add(ConfigurationChain chain, String party, Identity key, Path historyFolder) {
         int id = chain.newest().replicaIdOf(key.id());
-        SimHistory history = new SimHistory(group, id, historyFolder, new HistoryPeers());
+        SimHistory history = new SimHistory(group, id, historyFolder, this);
         group.identities().install(id, key);
         group.machines().setUpgraded(id, true);
         group.faultBudget().reset(id);
@@ -187,28 +187,24 @@ public final class ScriptedGroup {
         }
     }
 
-    private void checkSuspicion(int replicaId, int peer, String reason) {
+    void checkSuspicion(int replicaId, int peer, String reason) {
         if (!script.isHostile(replica(peer).party) && replica(peer).isAccountable()) {
             group.violate(NO_FALSE_ACCUSATION, replicaId, "it suspects the honest replica " + peer + ": " + reason);
         }
     }
 
-    private final class HistoryPeers implements SimHistory.Peers {
-        @Override
-        public Future<ByteString> ask(int asker, int peer, HistoryRequestProto request) {
-            if (group.replica(peer).isCrashed()) {
-                return CompletableFuture.completedFuture(ByteString.EMPTY);
-            }
-            ByteString batches = replica(peer).history.upkeep().answer(asker, request);
-            return script.isHostile(replica(peer).party)
-                    ? script.forgeHistory(batches)
-                    : CompletableFuture.completedFuture(batches);
+    /**
+     * Returns a peer's answer to a request for batches of its history. The upkeep blocks while it asks, so its requests
+     * bypass the simulated network.
+     */
+    Future<ByteString> askForHistory(int asker, int peer, HistoryRequestProto request) {
+        if (group.replica(peer).isCrashed()) {
+            return CompletableFuture.completedFuture(ByteString.EMPTY);
         }
-
-        @Override
-        public void suspect(int asker, int peer, String reason) {
-            checkSuspicion(asker, peer, reason);
-        }
+        ByteString batches = replica(peer).history.upkeep().answer(asker, request);
+        return script.isHostile(replica(peer).party)
+                ? script.forgeHistory(batches)
+                : CompletableFuture.completedFuture(batches);
     }
 
     /** A workload without clients, in which each replica runs the release that the script has installed. */

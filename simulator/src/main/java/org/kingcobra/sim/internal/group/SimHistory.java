@@ -30,7 +30,7 @@ public final class SimHistory {
     private final SimGroup group;
     private final int replicaId;
     private final Path folder;
-    private final Peers peers;
+    private final ScriptedGroup peers;
     private ReplicaOptions options = ReplicaOptions.DEFAULT;
     private @Nullable HistoryUpkeep upkeep;
     private long firstBatch = 1;
@@ -38,14 +38,7 @@ public final class SimHistory {
     private long certified;
     private long lacking;
 
-    /** The other archives. The upkeep blocks while it asks them, so its requests bypass the simulated network. */
-    interface Peers {
-        Future<ByteString> ask(int asker, int peer, HistoryRequestProto request);
-
-        void suspect(int asker, int peer, String reason);
-    }
-
-    SimHistory(SimGroup group, int replicaId, Path folder, Peers peers) {
+    SimHistory(SimGroup group, int replicaId, Path folder, ScriptedGroup peers) {
         this.group = group;
         this.replicaId = replicaId;
         this.folder = folder;
@@ -157,7 +150,7 @@ public final class SimHistory {
 
         @Override
         public Future<ByteString> ask(int peer, HistoryRequestProto request) {
-            return peers.ask(replicaId, peer, request);
+            return peers.askForHistory(replicaId, peer, request);
         }
 
         @Override
@@ -167,7 +160,7 @@ public final class SimHistory {
 
         @Override
         public void suspect(int peer, String reason) {
-            peers.suspect(replicaId, peer, reason);
+            peers.checkSuspicion(replicaId, peer, reason);
         }
 
         @Override
