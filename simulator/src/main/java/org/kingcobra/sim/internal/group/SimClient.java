@@ -224,7 +224,8 @@ final class SimClient {
 
         @Override
         public Decoded<Verified> verify(SignedReply reply) {
-            return SimClient.this.verify(reply);
+            return SignedReplies.verify(
+                    reply, chain.groupId(), chain.newest(), group.identities().keys());
         }
 
         @Override
@@ -255,11 +256,6 @@ final class SimClient {
 
     Configuration configuration() {
         return chain.newest();
-    }
-
-    private Decoded<Verified> verify(SignedReply reply) {
-        return SignedReplies.verify(
-                reply, chain.groupId(), chain.newest(), group.identities().keys());
     }
 
     int node() {

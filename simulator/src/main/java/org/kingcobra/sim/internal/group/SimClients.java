@@ -5,9 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.session.Actor;
 import org.kingcobra.sim.random.RandomStream;
@@ -78,14 +76,5 @@ final class SimClients {
                 return;
             }
         }
-    }
-
-    /** The node that gets a leaf, unless it is an event or answers a replica. */
-    List<Integer> audience(BatchOutcome.Answer leaf) {
-        return leaf.client()
-                .map(ClientInstance::client)
-                .map(nodes::get)
-                .map(List::of)
-                .orElse(List.of());
     }
 }

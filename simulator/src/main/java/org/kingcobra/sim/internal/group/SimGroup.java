@@ -19,12 +19,10 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.storage.log.FirstBoot;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
-import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
@@ -502,10 +500,6 @@ final class SimGroup {
         return clients.all();
     }
 
-    List<Integer> audience(BatchOutcome.Answer leaf) {
-        return clients.audience(leaf);
-    }
-
     Optional<Integer> nodeOf(ClientId client) {
         return clients.nodeOf(client);
     }
@@ -577,10 +571,6 @@ final class SimGroup {
                 send(from, to, message);
             }
         }
-    }
-
-    void reply(int from, int client, SignedReply reply) {
-        send(from, client, new SimMessage.Answer(reply));
     }
 
     /** The events of a topic that honest replicas have published so far, oldest first. */

@@ -149,7 +149,7 @@ final class SimOperator extends OperatorScript {
         steps.add(new Step(what, executor -> {
             boolean hasEnded = isDone.test(executor.configurations().newest());
             if (!hasEnded && !isProposed(executor) && (sent.isEmpty() || polls % POLLS_PER_REPEAT == 0)) {
-                submit(payload, executor);
+                submit(List.of(payload), executor);
             }
             return hasEnded;
         }));
@@ -204,10 +204,6 @@ final class SimOperator extends OperatorScript {
     private static boolean isProposed(BatchExecutor executor) {
         return executor.configurations().newest().members().values().stream()
                 .anyMatch(holder -> executor.toEndorse(holder.key()).isPresent());
-    }
-
-    private void submit(AuthorityCommands.Command command, BatchExecutor executor) {
-        submit(List.of(command), executor);
     }
 
     /**

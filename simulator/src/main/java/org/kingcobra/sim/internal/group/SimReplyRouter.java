@@ -1,6 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
 import com.google.protobuf.ByteString;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
@@ -41,7 +42,7 @@ final class SimReplyRouter implements ReplyRouter.Out {
     }
 
     void answer(DecidedBatch batch, BatchOutcome execution) {
-        if (execution.leaves().stream().anyMatch(leaf -> !group.audience(leaf).isEmpty())) {
+        if (execution.leaves().stream().anyMatch(leaf -> audience(leaf).isPresent())) {
             clockReporter.work();
         }
         router.onExecuted(
@@ -50,7 +51,12 @@ final class SimReplyRouter implements ReplyRouter.Out {
 
     @Override
     public void answer(BatchOutcome.Answer answer, Supplier<SignedReply> reply) {
-        group.audience(answer).forEach(client -> group.reply(replicaId, client, reply.get()));
+        audience(answer).ifPresent(client -> group.send(replicaId, client, new SimMessage.Answer(reply.get())));
+    }
+
+    /** The node of the client that a leaf answers; empty for an event, or for a key that no simulated client has. */
+    private Optional<Integer> audience(BatchOutcome.Answer leaf) {
+        return leaf.client().map(ClientInstance::client).flatMap(group::nodeOf);
     }
 
     @Override

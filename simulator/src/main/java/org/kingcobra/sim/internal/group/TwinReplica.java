@@ -50,7 +50,7 @@ final class TwinReplica implements SimNetwork.Tap<SimMessage> {
             atMicros += next.micros();
         }
         group.after(atMicros, this::reunite);
-        group.after(0, () -> guarded(twins.get(1), twins.get(1)::start));
+        group.after(0, () -> group.guard(scenario.replicaId(), twins.get(1), twins.get(1)::start));
     }
 
     private void begin(Round next) {
@@ -95,10 +95,6 @@ final class TwinReplica implements SimNetwork.Tap<SimMessage> {
                 hearing.offer(() -> hearing.receive(from, message));
             }
         }
-    }
-
-    private void guarded(SimReplica twin, Runnable action) {
-        group.guard(scenario.replicaId(), twin, action);
     }
 
     @Override
