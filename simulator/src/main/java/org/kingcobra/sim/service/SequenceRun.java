@@ -38,6 +38,7 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.kernel.DelegatingIdentity;
 import org.kingcobra.sim.internal.session.Setting;
 import org.kingcobra.sim.internal.session.Size;
 import org.kingcobra.sim.service.SequenceStep.Act;
@@ -65,6 +66,9 @@ final class SequenceRun {
 
     /** A periodic timer would take most of the time of each sequence, so it ends early unless a check waits for it. */
     private static final int UNCHECKED_READINGS_MAX = 30;
+
+    /** Nobody forges an envelope here, and a signature would cost more than the command. */
+    private static final ByteString NO_SIGNATURE = ByteString.copyFrom(new byte[64]);
 
     /** Participants that always want to continue at once get this many turns in one step. */
     private static final int TURNS_MAX = 12;
@@ -310,7 +314,7 @@ final class SequenceRun {
     private void orderUnsigned(Identity key, RequestedOperation operation) {
         long number = operationCounts.merge(key.id(), 1L, Long::sum);
         Digest group = oracle.executor().configurations().groupId();
-        executors.execute(List.of(new EnvelopeSigner(group, new Unsigned(key.id()))
+        executors.execute(List.of(new EnvelopeSigner(group, new DelegatingIdentity(key.id(), message -> NO_SIGNATURE))
                 .at(view().nowMicros())
                 .sign(number, number, List.of(operation))));
     }
@@ -386,16 +390,6 @@ final class SequenceRun {
     /** Describes the timers that a step has fired, and those that were refused. */
     List<String> dueWorkOf(Advance step) {
         return dueWork.getOrDefault(step.epochMicros(), List::of).get();
-    }
-
-    /** Nobody forges an envelope here, and a signature would cost more than the command. */
-    private record Unsigned(ClientId id) implements Identity {
-        private static final ByteString SIGNATURE = ByteString.copyFrom(new byte[64]);
-
-        @Override
-        public ByteString sign(ByteString message) {
-            return SIGNATURE;
-        }
     }
 
     /** Repeats on the executors all that an example does with its harness. */

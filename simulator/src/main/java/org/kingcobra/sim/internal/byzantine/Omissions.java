@@ -3,7 +3,6 @@ package org.kingcobra.sim.internal.byzantine;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
@@ -33,7 +32,7 @@ final class Omissions {
     }
 
     /** Sends nothing to any node. */
-    static final class Silence implements Misbehavior {
+    static final class Silence extends RoutingFaults.SilentReplier {
         @Override
         public List<Message> instead(int to, Message honest) {
             return List.of();
@@ -42,16 +41,6 @@ final class Omissions {
         @Override
         public List<TransferMessage> insteadOfTransfer(int to, TransferMessage honest) {
             return List.of();
-        }
-
-        @Override
-        public Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<LeaderHint> insteadOfHint(LeaderHint honest) {
-            return Optional.empty();
         }
 
         @Override

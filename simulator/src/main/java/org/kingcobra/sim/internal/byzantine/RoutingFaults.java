@@ -38,7 +38,7 @@ final class RoutingFaults {
     }
 
     /** Takes part in ordering, and sends clients no answer and no hint. */
-    static final class SilentReplier implements Misbehavior {
+    static class SilentReplier implements Misbehavior {
         @Override
         public Optional<ByteString> insteadOfAnswer(int client, ByteString leaf) {
             return Optional.empty();

@@ -50,6 +50,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.RunContext;
+import org.kingcobra.sim.internal.event.SimEvent;
 import org.kingcobra.sim.internal.event.SimEvent.CheckpointStable;
 import org.kingcobra.sim.internal.event.SimEvent.Diverged;
 import org.kingcobra.sim.internal.event.SimEvent.Executed;
@@ -514,6 +515,12 @@ final class SimReplica {
             return run == runs;
         }
 
+        private void publishIfAlive(SimEvent event) {
+            if (isAlive()) {
+                group.publish(event);
+            }
+        }
+
         @Override
         public void sync(long position) {
             if (isAlive()) {
@@ -625,37 +632,27 @@ final class SimReplica {
 
         @Override
         public void reached(long sequence, Digest state) {
-            if (isAlive()) {
-                group.publish(new StateHashed(group.nowMicros(), replicaId, sequence, state));
-            }
+            publishIfAlive(new StateHashed(group.nowMicros(), replicaId, sequence, state));
         }
 
         @Override
         public void stable(long sequence) {
-            if (isAlive()) {
-                group.publish(new CheckpointStable(group.nowMicros(), replicaId, sequence));
-            }
+            publishIfAlive(new CheckpointStable(group.nowMicros(), replicaId, sequence));
         }
 
         @Override
         public void report(Evidence evidence) {
-            if (isAlive()) {
-                group.publish(new Reported(group.nowMicros(), replicaId, evidence));
-            }
+            publishIfAlive(new Reported(group.nowMicros(), replicaId, evidence));
         }
 
         @Override
         public void suspect(int replica, String why) {
-            if (isAlive()) {
-                group.publish(new Suspected(group.nowMicros(), replicaId, replica, why));
-            }
+            publishIfAlive(new Suspected(group.nowMicros(), replicaId, replica, why));
         }
 
         @Override
         public void diverged(long sequence) {
-            if (isAlive()) {
-                group.publish(new Diverged(group.nowMicros(), replicaId, sequence));
-            }
+            publishIfAlive(new Diverged(group.nowMicros(), replicaId, sequence));
         }
 
         @Override

@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.group;
 
 import static org.kingcobra.sim.check.InvariantId.LIVENESS;
 
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,15 +188,11 @@ public final class SimRun {
         return deadline;
     }
 
-    /** Byzantine and removed replicas need not converge. */
-    private boolean isExcused(int replicaId) {
-        return group.isByzantine(replicaId)
-                || group.identities()
-                        .membership()
-                        .chain()
-                        .newest()
-                        .holder(replicaId)
-                        .isEmpty();
+    /** The ids of the replicas that must converge. Byzantine and removed replicas need not. */
+    private List<Integer> mustConverge() {
+        return group.identities().membership().chain().newest().members().keySet().stream()
+                .filter(replicaId -> !group.isByzantine(replicaId))
+                .toList();
     }
 
     /** A Byzantine client may go on sending meanwhile, and so give an honest one new work. */
@@ -208,10 +205,7 @@ public final class SimRun {
 
     private String standing() {
         List<String> standing = new ArrayList<>();
-        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-            if (isExcused(replicaId)) {
-                continue;
-            }
+        for (int replicaId : mustConverge()) {
             SimReplica replica = group.replica(replicaId);
             standing.add("replica " + replicaId + (replica.takesPart() ? "" : " takes no part,")
                     + (replica.hasAllPages() ? "" : " lacks pages,") + " has executed " + replica.executed()
@@ -222,23 +216,12 @@ public final class SimRun {
 
     /** Whether all correct replicas vote, have all their pages, and have executed the same complete history. */
     private boolean hasConverged() {
-        Optional<SimReplica> first = Optional.empty();
-        for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
-            SimReplica replica = group.replica(replicaId);
-            if (isExcused(replicaId)) {
-                continue;
-            }
-            if (first.isEmpty()) {
-                first = Optional.of(replica);
-            }
-            if (!(replica.takesPart() || replica.isStandingBy())
-                    || !replica.hasAllPages()
-                    || replica.executed() < group.highestExecuted()
-                    || !replica.chainHead().equals(first.get().chainHead())) {
-                return false;
-            }
-        }
-        return true;
+        List<SimReplica> replicas = Lists.transform(mustConverge(), group::replica);
+        return replicas.stream()
+                .allMatch(replica -> (replica.takesPart() || replica.isStandingBy())
+                        && replica.hasAllPages()
+                        && replica.executed() >= group.highestExecuted()
+                        && replica.chainHead().equals(replicas.get(0).chainHead()));
     }
 
     private SimReport report() {
