@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.workload.Workload;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -41,7 +42,8 @@ final class IsolatingClassLoader extends ClassLoader {
         registerAsParallelCapable();
     }
 
-    private static final Set<String> SHARED = ImmutableSet.of(originOf(StateMachine.class), originOf(Workload.class));
+    private static final Set<String> SHARED =
+            ImmutableSet.of(originOf(ClientId.class), originOf(StateMachine.class), originOf(Workload.class));
 
     /** In a jar, these packages are shared although the project's package may begin alike. KingCobra's API names their types. */
     private static final List<String> SHARED_PACKAGES =
