@@ -123,7 +123,7 @@ class ArchitectureTest {
             client: admin bft crypto envelope execution membership message receipt session status typed untyped wire
             testing: authority bft client crypto envelope events execution history idempotency membership message receipt runtime schema service state status untyped verify wire
             replica: bft crypto envelope execution governance log membership message order pool session state status transfer untyped wire
-            backup: admin bft crypto envelope execution governance log membership message receipt state transfer wire
+            backup: admin bft crypto envelope execution governance log membership message receipt schema state transfer wire
             verify: authority backup bft crypto envelope execution idempotency log membership message receipt schema status untyped wire
             history: backup bft crypto envelope execution log membership message order receipt state transfer untyped verify wire
             net: bft crypto wire

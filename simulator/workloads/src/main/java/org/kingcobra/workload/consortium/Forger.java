@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
@@ -421,12 +423,18 @@ final class Forger {
                 .clear();
         BackupHeaderProto.Builder header =
                 BackupHeaderProto.parseFrom(entries.get(HEADER).get(0)).toBuilder();
+        GroupRecord real = GroupRecord.decode(header.getGroup()).orElseThrow();
+        GroupConfig.Rules rules = new GroupConfig.Rules(
+                real.rules().window(),
+                real.rules().checkpointInterval(),
+                /* clientsMax= */ 1,
+                real.rules().rememberedBytesMax(),
+                /* pageBytes= */ 1 << 14,
+                real.rules().batchEnvelopesMax(),
+                real.rules().envelopeBytesMax(),
+                real.rules().storedMebibytesMax());
         header.clearHeads()
-                .getGroupBuilder()
-                .clearServices()
-                .getRulesBuilder()
-                .setClientsMax(1)
-                .setPageBytes(1 << 14);
+                .setGroup(new GroupRecord(real.genesis(), real.chain(), rules, List.of(), real.settings()).encode());
         entries.get(HEADER).set(0, header.build().toByteString());
         return withEntries(file, entries);
     }

@@ -212,13 +212,15 @@ public final class BackupFile {
         checkArgument(Arrays.equals(checksum, bytes(end, Digest.BYTES)), "its checksum does not match");
         BackupHeaderProto header = BackupHeaderProto.parseFrom(
                 BoundedProtoParser.bounded(BackupHeaderProto.getDefaultInstance(), first(HEADER), FIELDS_MAX));
+        GroupRecord group = GroupRecord.decode(header.getGroup())
+                .orElseThrow(() -> new IOException("its record of the group is malformed"));
         Optional<Certificate> checkpoint = MessageCodec.decodeCertificate(
                 BoundedProtoParser.parse(CertificateProto.getDefaultInstance(), first(CHECKPOINT)));
         long last = checkpoint.map(Certificate::sequence).orElse(0L)
                 + entries(DECISION).count();
         return new StoredHistory(
                 path,
-                GroupRecord.decode(header.getGroup()),
+                group,
                 new Digest(header.getHistory()),
                 checkpoint.stream().toList(),
                 this::state,

@@ -1,9 +1,8 @@
 package org.kingcobra.bft.internal.archive.backup;
 
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,15 +12,14 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.envelope.ExecutionLimits;
-import org.kingcobra.bft.internal.util.wire.GroupRecordProto;
-import org.kingcobra.bft.internal.util.wire.RulesProto;
 import org.kingcobra.bft.internal.util.wire.ServiceRecordProto;
-import org.kingcobra.bft.internal.util.wire.SettingProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * All that a reader needs to verify and replay a group's files. Each replica's folder holds it, and so does each backup.
@@ -37,6 +35,28 @@ public record GroupRecord(
         SortedMap<String, String> settings) {
     /** The name of its file in a replica's folder. */
     public static final String FILE = "group";
+
+    private static final RecordCodec<Stored> CODEC = RecordCodec.of(Stored.class);
+
+    /**
+     * The stored form. The position of each component is its field number, also within the rules.
+     *
+     * @param chain the pages of the chain of configurations, ascending
+     * @param parties the holder of each key of the authority
+     */
+    private record Stored(
+            ByteString nonce,
+            List<ClientId> replicas,
+            List<ClientId> authorityKeys,
+            int authorityThreshold,
+            List<ByteString> chain,
+            GroupConfig.Rules rules,
+            List<ServiceRecordProto> services,
+            SortedMap<String, String> settings,
+            List<ClientId> standbys,
+            List<String> parties,
+            List<String> operators,
+            Optional<Digest> origin) {}
 
     /** The data that a tool needs to mount these services again. */
     public static List<ServiceRecordProto> servicesOf(List<Mount> mounts) {
@@ -69,10 +89,10 @@ public record GroupRecord(
         return new GroupRecord(config.genesis(), config.chain(), config.rules(), List.of(), config.services());
     }
 
-    /** This record, with those links of another chain that provably continue its own. */
-    GroupRecord knowing(ConfigurationChain other) {
+    /** This record, with those links in the pages of a chain that provably continue its own. */
+    GroupRecord knowing(Iterable<ByteString> pages) {
         ConfigurationChain longer = chain;
-        for (ByteString page : other.pages().values()) {
+        for (ByteString page : pages) {
             longer = longer.extendedBy(page, Ed25519.fastest());
         }
         return with(longer, services);
@@ -100,91 +120,48 @@ public record GroupRecord(
 
     /** The content of its file, which ends with a SHA-256 of the rest. */
     public ByteString toFile() {
-        ByteString body = encode().toByteString();
+        ByteString body = encode();
         return body.concat(Digest.of(body).bytes());
     }
 
     /** Empty if the file is damaged. */
     public static Optional<GroupRecord> fromFile(ByteString bytes) {
         ByteString body = bytes.substring(0, Math.max(0, bytes.size() - Digest.BYTES));
+        return bytes.endsWith(Digest.of(body).bytes()) ? decode(body) : Optional.empty();
+    }
+
+    /** The bytes in the header of a backup. */
+    public ByteString encode() {
+        return CODEC.encode(new Stored(
+                genesis.nonce(),
+                genesis.replicas(),
+                genesis.authorityKeys(),
+                genesis.authorityThreshold(),
+                List.copyOf(chain.pages().values()),
+                rules,
+                services,
+                settings,
+                genesis.standbys(),
+                List.copyOf(genesis.charter().parties().values()),
+                genesis.charter().operators(),
+                genesis.charter().origin()));
+    }
+
+    /** Keeps the links of the chain that prove themselves. Empty if the bytes or the genesis in them are malformed. */
+    public static Optional<GroupRecord> decode(ByteString bytes) {
         try {
-            return bytes.endsWith(Digest.of(body).bytes())
-                    ? Optional.of(decode(GroupRecordProto.parseFrom(body)))
-                    : Optional.empty();
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            Stored stored = CODEC.decodeCanonical(bytes, RecordCodec.NEWEST);
+            SortedMap<ClientId, String> parties = new TreeMap<>();
+            Streams.forEachPair(stored.authorityKeys.stream(), stored.parties.stream(), parties::put);
+            Genesis genesis = new Genesis(
+                            stored.nonce, stored.replicas, stored.authorityKeys, stored.authorityThreshold)
+                    .withStandbys(stored.standbys)
+                    .withCharter(new Charter(parties, stored.operators, stored.settings, stored.origin));
+            ConfigurationChain first = ConfigurationChain.of(genesis);
+            GroupRecord group = new GroupRecord(genesis, first, stored.rules, stored.services, stored.settings);
+            return Optional.of(group.knowing(stored.chain));
+        } catch (MalformedStateException | IllegalArgumentException e) {
             return Optional.empty();
         }
-    }
-
-    GroupRecordProto encode() {
-        return GroupRecordProto.newBuilder()
-                .setNonce(genesis.nonce())
-                .addAllReplicas(Lists.transform(genesis.replicas(), ClientId::key))
-                .addAllAuthorityKeys(Lists.transform(genesis.authorityKeys(), ClientId::key))
-                .setAuthorityThreshold(genesis.authorityThreshold())
-                .addAllStandbys(Lists.transform(genesis.standbys(), ClientId::key))
-                .addAllParties(genesis.charter().parties().values())
-                .addAllOperators(genesis.charter().operators())
-                .setOrigin(genesis.charter().origin().map(Digest::bytes).orElse(ByteString.EMPTY))
-                .addAllChain(chain.pages().values())
-                .setRules(RulesProto.newBuilder()
-                        .setWindow(rules.window())
-                        .setCheckpointInterval(rules.checkpointInterval())
-                        .setClientsMax(rules.clientsMax())
-                        .setRememberedBytesMax(rules.rememberedBytesMax())
-                        .setPageBytes(rules.pageBytes())
-                        .setBatchEnvelopesMax(rules.batchEnvelopesMax())
-                        .setEnvelopeBytesMax(rules.envelopeBytesMax())
-                        .setStoredMebibytesMax(rules.storedMebibytesMax()))
-                .addAllServices(services)
-                .addAllSettings(settings.entrySet().stream()
-                        .map(setting -> SettingProto.newBuilder()
-                                .setName(setting.getKey())
-                                .setValue(setting.getValue())
-                                .build())
-                        .toList())
-                .build();
-    }
-
-    /** Keeps the links of the chain that prove themselves. Throws {@link IllegalArgumentException} for a malformed genesis. */
-    static GroupRecord decode(GroupRecordProto encoded) {
-        SortedMap<String, String> settings = new TreeMap<>();
-        encoded.getSettingsList().forEach(setting -> settings.put(setting.getName(), setting.getValue()));
-        SortedMap<ClientId, String> parties = new TreeMap<>();
-        for (int i = 0; i < Math.min(encoded.getPartiesCount(), encoded.getAuthorityKeysCount()); i++) {
-            parties.put(new ClientId(encoded.getAuthorityKeys(i)), encoded.getParties(i));
-        }
-        Optional<Digest> origin = Optional.of(encoded.getOrigin())
-                .filter(bytes -> !bytes.isEmpty())
-                .map(Digest::new);
-        Genesis genesis = new Genesis(
-                        encoded.getNonce(),
-                        encoded.getReplicasList().stream().map(ClientId::new).toList(),
-                        encoded.getAuthorityKeysList().stream()
-                                .map(ClientId::new)
-                                .toList(),
-                        encoded.getAuthorityThreshold())
-                .withStandbys(
-                        encoded.getStandbysList().stream().map(ClientId::new).toList())
-                .withCharter(new Charter(parties, encoded.getOperatorsList(), settings, origin));
-        ConfigurationChain chain = ConfigurationChain.of(genesis);
-        for (ByteString page : encoded.getChainList()) {
-            chain = chain.extendedBy(page, Ed25519.fastest());
-        }
-        RulesProto rules = encoded.getRules();
-        return new GroupRecord(
-                genesis,
-                chain,
-                new GroupConfig.Rules(
-                        rules.getWindow(),
-                        rules.getCheckpointInterval(),
-                        rules.getClientsMax(),
-                        rules.getRememberedBytesMax(),
-                        rules.getPageBytes(),
-                        rules.getBatchEnvelopesMax(),
-                        rules.getEnvelopeBytesMax(),
-                        rules.getStoredMebibytesMax()),
-                encoded.getServicesList(),
-                settings);
     }
 }

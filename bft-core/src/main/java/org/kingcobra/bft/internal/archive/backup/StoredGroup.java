@@ -203,7 +203,7 @@ public final class StoredGroup {
 
     /** With a trusted record, only the links of its chain come from the source, and those prove themselves. */
     private GroupRecord recordOf(StoredHistory source) {
-        return known.orElse(source.group()).knowing(source.group().chain());
+        return known.orElse(source.group()).knowing(source.group().chain().pages().values());
     }
 
     /** The group that the files claim to be of, for a caller that has no group.yaml. A folder's record may be lost or old. */
@@ -382,7 +382,7 @@ public final class StoredGroup {
 
     /** Retired keys may have leaked. They must not bring in other configurations, and with them another authority. */
     private static void requireKnownChain(GroupRecord group, ConfigurationChain stated) throws MalformedStateException {
-        ConfigurationChain known = group.knowing(stated).chain();
+        ConfigurationChain known = group.knowing(stated.pages().values()).chain();
         for (long number = 0; number <= stated.newest().number(); number++) {
             if (!known.numbered(number).equals(stated.numbered(number))) {
                 throw new MalformedStateException("its configuration " + number + " is not the group's");

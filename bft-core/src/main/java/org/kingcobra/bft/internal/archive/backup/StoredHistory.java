@@ -74,7 +74,7 @@ record StoredHistory(
             Optional<LogOwner> owner = LogOwner.decode(bytes);
             Optional<GroupRecord> group = owner.flatMap(named -> groups.stream()
                     .filter(each -> each.genesis().groupId().equals(named.group()))
-                    .reduce((first, later) -> first.knowing(later.chain())));
+                    .reduce((first, later) -> first.knowing(later.chain().pages().values())));
             group.ifPresent(
                     record -> found.add(inLog(folder, record, owner.get().historyId(), log, bytes)));
         }
