@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
+import com.google.common.io.ByteSource;
 import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -13,7 +14,6 @@ import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -26,6 +26,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
@@ -182,12 +183,8 @@ public final class BackupFile {
 
     /** Whether a path is a file that begins as a backup does. */
     public static boolean isBackup(Path path) throws IOException {
-        if (!Files.isRegularFile(path)) {
-            return false;
-        }
-        try (InputStream in = Files.newInputStream(path)) {
-            return Arrays.equals(in.readNBytes(MAGIC.length), MAGIC);
-        }
+        return Files.isRegularFile(path)
+                && MoreFiles.asByteSource(path).slice(0, MAGIC.length).contentEquals(ByteSource.wrap(MAGIC));
     }
 
     /** Reads the header of a backup. Its batches and pages stay in the file, because a forger may have added any number. */
@@ -244,11 +241,8 @@ public final class BackupFile {
     }
 
     private static Optional<StoredHistory.Decision> decision(FilePage entry) {
-        return decided(entry.bytes())
-                .map(found -> new StoredHistory.Decision(
-                        found.certificate(),
-                        found.batch().digest(),
-                        () -> decided(entry.bytes()).orElseThrow()));
+        Supplier<Message.Decided> again = () -> decided(entry.bytes()).orElseThrow();
+        return decided(entry.bytes()).map(found -> new StoredHistory.Decision(found.certificate(), again));
     }
 
     /** The payload of the first entry of a kind; empty if there is none. */
@@ -281,12 +275,13 @@ public final class BackupFile {
         return new FilePage(path, channel, position, length, Digest.ZERO).unverified(0, length);
     }
 
-    /** Empty if the bytes are no DECIDED message. */
+    /** Empty unless the bytes are a DECIDED message whose batch is the one that its certificate names. */
     static Optional<Message.Decided> decided(ByteString bytes) {
         try {
             return MessageCodec.decode(BoundedProtoParser.bounded(OrderMessage.getDefaultInstance(), bytes, FIELDS_MAX))
                     .filter(Message.Decided.class::isInstance)
-                    .map(Message.Decided.class::cast);
+                    .map(Message.Decided.class::cast)
+                    .filter(found -> found.certificate().digest().equals(found.batch().digest()));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }

@@ -3,6 +3,9 @@ package org.kingcobra.bft.internal.archive.backup;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -22,11 +25,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.admin.Backups;
-import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
@@ -34,13 +38,17 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.storage.transfer.Manifest;
 import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskCheckpoint;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskChunk;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage.AskManifest;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage.FoundChunk;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage.FoundManifest;
+import org.kingcobra.bft.internal.storage.transfer.TransferMessage.NewestCheckpoint;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
-import org.kingcobra.bft.internal.util.wire.ServiceRecordProto;
 import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -79,8 +87,12 @@ public final class BackupTaker {
         }
     }
 
+    private interface ChunkSink {
+        void accept(ByteString chunk) throws IOException;
+    }
+
     /** One attempt has failed for a reason that may be temporary. */
-    private static final class Unavailable extends Exception {
+    private static final class Unavailable extends IOException {
         Unavailable(String reason) {
             super(reason);
         }
@@ -121,35 +133,42 @@ public final class BackupTaker {
                     failing.start();
                 }
                 if (failing.elapsed().compareTo(timeout) >= 0) {
-                    throw new IOException(e.getMessage(), e);
+                    throw e;
                 }
                 donors.pause(GRACE);
             }
         }
     }
 
-    private Backups.Backup attempt(Path file) throws IOException, InterruptedException, Unavailable {
+    private Backups.Backup attempt(Path file) throws IOException, InterruptedException {
         List<BackupResponse> responses = poll();
         Optional<Certificate> checkpoint = newestCheckpoint(responses);
         List<HeadProto> heads = responses.stream()
                 .map(BackupResponse::getHead)
                 .filter(head -> head.getChainHead().size() == Digest.BYTES)
                 .toList();
-        Digest certified = historyId.orElseThrow();
-        try (BackupFile.Writer out = new BackupFile.Writer(file, group, certified, heads)) {
-            long sequence = copyDecisions(checkpoint.map(Certificate::sequence).orElse(0L), out);
+        try (BackupFile.Writer out = new BackupFile.Writer(file, group, historyId.orElseThrow(), heads)) {
+            long last = checkpoint.map(Certificate::sequence).orElse(0L);
+            while (last < target) {
+                for (Message.Decided decided : decisionsAfter(last)) {
+                    out.decision(decided);
+                    last++;
+                }
+            }
             if (checkpoint.isPresent()) {
                 copyState(checkpoint.get(), out);
             }
-            return new Backups.Backup(group.genesis().groupId(), certified, sequence, out.finish());
+            return new Backups.Backup(group.genesis().groupId(), historyId.orElseThrow(), last, out.finish());
         }
     }
 
     /** Asks all voters for their progress, and returns the responses of a quorum or more. */
-    private List<BackupResponse> poll() throws IOException, InterruptedException, Unavailable {
+    private List<BackupResponse> poll() throws IOException, InterruptedException {
         Configuration asked = group.chain().newest();
-        Map<Integer, BackupResponse> responses = askAll(asked);
-        List<String> refusals = responses.values().stream()
+        int quorum = asked.size().quorum();
+        Map<Integer, BackupResponse> byDonor = askAll(asked);
+        Collection<BackupResponse> responses = byDonor.values();
+        List<String> refusals = responses.stream()
                 .map(BackupResponse::getRefusal)
                 .filter(refusal -> !refusal.isEmpty())
                 .toList();
@@ -158,61 +177,42 @@ public final class BackupTaker {
             throw new IOException("the replicas refuse the backup: "
                     + CharMatcher.inRange(' ', '~').retainFrom(refusals.get(0)));
         }
-        ConfigurationChain chain = group.chain();
-        for (BackupResponse response : responses.values()) {
-            chain = chain.extendedBy(response.getLinks(), Ed25519.fastest());
+        group = group.knowing(Collections2.transform(responses, BackupResponse::getLinks));
+        long newest = group.chain().newest().number();
+        responses.removeIf(each ->
+                !each.hasMark() || Membership.configurationOf(each.getMark().getMembership()) != newest);
+        Optional<ByteString> history = agreed(responses, BackupResponse::getHistory, quorum);
+        historyId = historyId.or(() -> history.map(Digest::new));
+        responses.removeIf(each -> !historyId.map(Digest::bytes).equals(Optional.of(each.getHistory())));
+        if (newest != asked.number() || responses.size() < quorum) {
+            throw new Unavailable("a backup needs " + quorum
+                    + " replicas that have a quorum and vote in one history, but only " + responses.size()
+                    + " do. Run 'kingcobra status'. Without a quorum, 'kingcobra backup --from' converts a replica's"
+                    + " folder for 'kingcobra recover'");
         }
-        long configuration = chain.newest().number();
-        responses
-                .values()
-                .removeIf(response -> !response.hasMark()
-                        || Membership.configurationOf(response.getMark().getMembership()) != configuration);
-        historyId = historyId.or(() -> agreed(
-                        responses.values(),
-                        BackupResponse::getHistory,
-                        asked.size().quorum())
-                .map(Digest::new));
-        responses
-                .values()
-                .removeIf(response -> !historyId.map(Digest::bytes).equals(Optional.of(response.getHistory())));
-        List<ServiceRecordProto> services = agreed(
-                        responses.values(),
-                        BackupResponse::getServicesList,
-                        asked.size().oneCorrect())
-                .orElse(List.of());
-        group = group.with(chain, services);
-        if (configuration != asked.number() || responses.size() < asked.size().quorum()) {
-            throw new Unavailable(
-                    "a backup needs " + asked.size().quorum()
-                            + " replicas that have a quorum and vote in one history, but only " + responses.size()
-                            + " do. Run 'kingcobra status'. Without a quorum, 'kingcobra backup --from' converts a replica's folder for 'kingcobra recover'");
-        }
+        var services =
+                agreed(responses, BackupResponse::getServicesList, asked.size().oneCorrect());
+        group = group.with(group.chain(), services.orElse(List.of()));
         waitedNanos.clear();
-        responses.keySet().forEach(replica -> waitedNanos.put(replica, 0L));
-        long bound = responses.values().stream()
-                .mapToLong(response -> response.getMark().getAccepted())
-                .sorted()
-                .toArray()[asked.size().quorum() - 1];
-        target = Math.min(target, bound);
-        return List.copyOf(responses.values());
+        byDonor.keySet().forEach(replica -> waitedNanos.put(replica, 0L));
+        LongStream accepted = responses.stream().mapToLong(each -> each.getMark().getAccepted());
+        target = Math.min(target, accepted.sorted().toArray()[quorum - 1]);
+        return List.copyOf(responses);
     }
 
     private Map<Integer, BackupResponse> askAll(Configuration configuration) throws InterruptedException {
         Map<Integer, BackupResponse> responses = new ConcurrentHashMap<>();
         CountDownLatch quorum = new CountDownLatch(configuration.size().quorum());
         CountDownLatch all = new CountDownLatch(configuration.size().n());
+        var request = questions(Stream.of(new AskCheckpoint())).setConfiguration(configuration.number());
         for (int voter : configuration.voters()) {
-            var unused = donors.ask(
-                            voter,
-                            questions(Stream.of(new TransferMessage.AskCheckpoint()))
-                                    .setConfiguration(configuration.number()))
-                    .whenComplete((response, failure) -> {
-                        if (response != null) {
-                            responses.put(voter, response);
-                        }
-                        quorum.countDown();
-                        all.countDown();
-                    });
+            var unused = donors.ask(voter, request.clone()).whenComplete((response, failure) -> {
+                if (response != null) {
+                    responses.put(voter, response);
+                }
+                quorum.countDown();
+                all.countDown();
+            });
         }
         var unusedQuorum = quorum.await(ANSWER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         // After a failed attempt all replicas are heard, because a faulty one may have set a target that is never
@@ -234,7 +234,7 @@ public final class BackupTaker {
     /** Empty if the group has no stable checkpoint yet. A new configuration soon has one of its own, which is then awaited. */
     private Optional<Certificate> newestCheckpoint(List<BackupResponse> responses) throws Unavailable {
         Optional<Certificate> newest = responses.stream()
-                .flatMap(response -> answers(response, TransferMessage.NewestCheckpoint.class))
+                .flatMap(response -> answers(response, NewestCheckpoint.class))
                 .flatMap(answer -> answer.certificate().stream())
                 .filter(certificate -> isCertified(certificate, SignedKind.CHECKPOINT))
                 .max(Comparator.comparingLong(Certificate::sequence));
@@ -247,124 +247,74 @@ public final class BackupTaker {
 
     /** Only the newest configuration counts, because retired keys may have leaked. */
     private boolean isCertified(Certificate certificate, SignedKind kind) {
-        long membership = certificate.slot().membership();
-        return Membership.configurationOf(membership) == group.chain().newest().number()
-                && certificate.isValid(
-                        Membership.first(group.chain(), Ed25519.fastest())
-                                .inHistory(historyId.orElseThrow())
-                                .numbered(membership),
-                        kind);
+        return StoredHistory.configurationOf(certificate) == group.chain().newest().number()
+                && StoredHistory.isCertified(certificate, kind, group.chain(), historyId.orElseThrow());
     }
 
-    /** Returns the last batch in the backup. */
-    private long copyDecisions(long checkpoint, BackupFile.Writer out)
-            throws IOException, InterruptedException, Unavailable {
-        long last = checkpoint;
-        while (last < target) {
-            long after = last;
-            for (Message.Decided decided : fetch(
-                    "batch " + (after + 1),
-                    BackupRequest.newBuilder().setDecisionsAfter(after),
-                    response -> decisions(response, after))) {
-                out.decision(decided);
-                last++;
-            }
-        }
-        return last;
+    /** At least one decision, and none beyond the target. */
+    private List<Message.Decided> decisionsAfter(long last) throws IOException, InterruptedException {
+        long first = last + 1;
+        return fetch(
+                "batch " + first,
+                BackupRequest.newBuilder().setDecisionsAfter(last),
+                response -> response.getDecisionsList().stream().flatMap(each -> BackupFile.decided(each).stream()),
+                (i, decided) -> first + i <= target
+                        && decided.certificate().sequence() == first + i
+                        && isCertified(decided.certificate(), SignedKind.ACCEPT));
     }
 
-    private List<Message.Decided> decisions(BackupResponse response, long after) {
-        List<Message.Decided> valid = new ArrayList<>();
-        for (ByteString encoded : response.getDecisionsList()) {
-            long next = after + valid.size() + 1;
-            Optional<Message.Decided> decided = BackupFile.decided(encoded)
-                    .filter(found -> next <= target
-                            && found.certificate().sequence() == next
-                            && found.certificate().digest().equals(found.batch().digest())
-                            && isCertified(found.certificate(), SignedKind.ACCEPT));
-            if (decided.isEmpty()) {
-                break;
-            }
-            valid.add(decided.get());
-        }
-        return valid;
-    }
-
-    private void copyState(Certificate checkpoint, BackupFile.Writer out)
-            throws IOException, InterruptedException, Unavailable {
+    private void copyState(Certificate checkpoint, BackupFile.Writer out) throws IOException, InterruptedException {
         long sequence = checkpoint.sequence();
-        Manifest manifest = fetch(
-                        "the state of batch " + sequence,
-                        questions(Stream.of(new TransferMessage.AskManifest(sequence))),
-                        response -> answers(response, TransferMessage.FoundManifest.class)
-                                .map(TransferMessage.FoundManifest::manifest)
-                                .filter(found -> found.digest().equals(checkpoint.digest()))
-                                .toList())
-                .get(0);
-        StateSummary summary = StateSummary.parseFrom(manifest.summary());
-        if (summary.getSpacesCount() == 0) {
+        List<Manifest> manifests = fetch(
+                "the state of batch " + sequence,
+                questions(Stream.of(new AskManifest(sequence))),
+                response -> answers(response, FoundManifest.class).map(FoundManifest::manifest),
+                (i, found) -> found.digest().equals(checkpoint.digest()));
+        Manifest manifest = manifests.get(0);
+        if (StateSummary.parseFrom(manifest.summary()).getSpacesCount() == 0) {
             throw new IOException("a service failed to write its snapshot at batch " + sequence
                     + ": read a replica's log, and fix the service");
         }
-        List<Digest> digests = pageDigests(sequence, manifest);
+        ByteString digests = ByteString.copyFrom(Lists.transform(manifest.digests(), Digest::bytes));
+        // A large state has index chunks after its pages. They hold the pages' digests, and the manifest holds theirs.
+        if (manifest.digests().size() < manifest.pages()) {
+            List<ByteString> index = new ArrayList<>();
+            copyChunks(sequence, manifest.pages(), digests, index::add);
+            digests = ByteString.copyFrom(index);
+        }
         out.checkpoint(checkpoint, manifest.summary());
-        int index = 0;
-        while (index < digests.size()) {
-            for (ByteString page : chunks(sequence, index, digests.subList(index, digests.size()))) {
-                out.page(page);
-                index++;
-            }
-        }
+        copyChunks(sequence, 0, digests, out::page);
     }
 
-    /** A large state has index chunks after its pages, and its manifest holds only their digests. */
-    private List<Digest> pageDigests(long sequence, Manifest manifest) throws InterruptedException, Unavailable {
-        List<Digest> top = manifest.digests();
-        if (top.size() == manifest.pages()) {
-            return top;
-        }
-        List<Digest> digests = new ArrayList<>();
-        int index = 0;
-        while (index < top.size()) {
-            for (ByteString chunk : chunks(sequence, manifest.pages() + index, top.subList(index, top.size()))) {
-                index++;
-                for (int at = 0; at < chunk.size(); at += Digest.BYTES) {
-                    digests.add(new Digest(ByteString.copyFrom(
-                            chunk.substring(at, at + Digest.BYTES).toByteArray())));
-                }
+    /** Passes on one chunk for each of the concatenated digests, beginning with the chunk {@code first}. */
+    private void copyChunks(long sequence, int first, ByteString digests, ChunkSink out)
+            throws IOException, InterruptedException {
+        int end = first + digests.size() / Digest.BYTES;
+        for (int next = first; next < end; ) {
+            ByteString expected = digests.substring((next - first) * Digest.BYTES);
+            IntStream wanted = IntStream.range(next, end).limit(CHUNKS_PER_REQUEST);
+            for (ByteString chunk : fetch(
+                    "chunk " + next + " of the state of batch " + sequence,
+                    questions(wanted.mapToObj(index -> new AskChunk(sequence, index))),
+                    response -> answers(response, FoundChunk.class).map(FoundChunk::bytes),
+                    (i, found) -> expected.substring(i * Digest.BYTES).startsWith(Digest.of(found).bytes()))) {
+                out.accept(chunk);
+                next++;
             }
         }
-        return digests;
-    }
-
-    /** At least one chunk from {@code first} on, each with the expected digest. */
-    private List<ByteString> chunks(long sequence, int first, List<Digest> expected)
-            throws InterruptedException, Unavailable {
-        int count = Math.min(CHUNKS_PER_REQUEST, expected.size());
-        return fetch(
-                "chunk " + first + " of the state of batch " + sequence,
-                questions(IntStream.range(first, first + count)
-                        .mapToObj(index -> new TransferMessage.AskChunk(sequence, index))),
-                response -> {
-                    List<ByteString> given = answers(response, TransferMessage.FoundChunk.class)
-                            .map(TransferMessage.FoundChunk::bytes)
-                            .limit(count)
-                            .toList();
-                    int valid = 0;
-                    while (valid < given.size() && Digest.of(given.get(valid)).equals(expected.get(valid))) {
-                        valid++;
-                    }
-                    return given.subList(0, valid);
-                });
     }
 
     /**
-     * Asks one donor after the other until a response holds something valid.
+     * Asks one donor after the other until a response begins with a valid piece. Returns its pieces up to the first false one.
      *
-     * @param valid the pieces of a response that verify
+     * @param isValid whether a piece verifies at this position of the response
      */
-    private <T> List<T> fetch(String piece, BackupRequest.Builder request, Function<BackupResponse, List<T>> valid)
-            throws InterruptedException, Unavailable {
+    private <T> List<T> fetch(
+            String piece,
+            BackupRequest.Builder request,
+            Function<BackupResponse, Stream<T>> pieces,
+            BiPredicate<Integer, T> isValid)
+            throws IOException, InterruptedException {
         for (int round = 0; round < ROUNDS; round++) {
             donors.pause(round == 0 ? Duration.ZERO : PAUSE);
             for (int donor : waitedNanos.entrySet().stream()
@@ -374,10 +324,13 @@ public final class BackupTaker {
                 long startNanos = donors.ticker().read();
                 BackupResponse response = await(donors.ask(donor, request));
                 waitedNanos.merge(donor, donors.ticker().read() - startNanos, Long::sum);
-                List<T> pieces = valid.apply(response);
-                if (!pieces.isEmpty()) {
+                List<T> valid = Streams.mapWithIndex(pieces.apply(response), (each, i) -> Map.entry((int) i, each))
+                        .takeWhile(each -> isValid.test(each.getKey(), each.getValue()))
+                        .map(Map.Entry::getValue)
+                        .toList();
+                if (!valid.isEmpty()) {
                     var unused = bytes.acquire(response.getSerializedSize());
-                    return pieces;
+                    return valid;
                 }
                 waitedNanos.merge(donor, PAUSE.toNanos(), Long::sum);
             }

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.archive.backup;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.bft.internal.archive.backup.StoredHistory.isCertified;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
@@ -89,16 +90,15 @@ final class DecisionReplay {
                 Certificate signed = each.certificate();
                 long membership = signed.slot().membership();
                 Decision known = found.get(signed.sequence());
-                boolean differs = known != null && !known.digest().equals(each.batch());
+                boolean differs = known != null && !known.digest().equals(signed.digest());
                 if (window.contains(signed.sequence())
                         && Membership.configurationOf(membership) >= configuration
                         && (known == null || differs || membership > known.membership())
-                        && signed.digest().equals(each.batch())
-                        && source.isCertified(signed, SignedKind.ACCEPT, executor.configurations())) {
+                        && isCertified(signed, SignedKind.ACCEPT, executor.configurations(), source.historyId())) {
                     if (known != null && differs) {
                         throw StoredGroup.fork(known.source(), source.source(), signed.sequence());
                     }
-                    found.put(signed.sequence(), new Decision(source.source(), membership, each.batch(), each.read()));
+                    found.put(signed.sequence(), new Decision(source.source(), membership, signed.digest(), each.read()));
                 }
             }
         }

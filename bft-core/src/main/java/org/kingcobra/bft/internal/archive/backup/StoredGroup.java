@@ -65,7 +65,7 @@ public final class StoredGroup {
         /** The oldest configuration whose keys it rests on: that of its checkpoint. */
         public long configuration() {
             return contents.snapshot()
-                    .map(snapshot -> configurationOf(snapshot.checkpoint()))
+                    .map(snapshot -> StoredHistory.configurationOf(snapshot.checkpoint()))
                     .orElse(0L);
         }
     }
@@ -74,15 +74,10 @@ public final class StoredGroup {
     public record Replayed(Supplier<Message.Decided> decided, Digest previousHead, Digest root, int leafCount) {}
 
     /** A checkpoint whose state a source claims to hold. */
-    private record Claim(StoredHistory source, Certificate signed) {
-        boolean contradicts(Claim other) {
-            return NEWEST_FIRST.compare(signed, other.signed) == 0
-                    && !signed.digest().equals(other.signed.digest());
-        }
-    }
+    private record Claim(StoredHistory source, Certificate signed) {}
 
     /** Retired keys may have leaked, so a newer configuration counts before a later batch. */
-    private static final Comparator<Certificate> NEWEST_FIRST = Comparator.comparingLong(StoredGroup::configurationOf)
+    private static final Comparator<Certificate> NEWEST_FIRST = Comparator.comparingLong(StoredHistory::configurationOf)
             .thenComparingLong(Certificate::sequence)
             .reversed();
 
@@ -288,13 +283,12 @@ public final class StoredGroup {
         for (Claim claim : claims) {
             Optional<Restored> state = stateOf(claim, mounts, isWhole);
             if (state.isPresent()) {
+                Certificate signed = claim.signed();
                 for (Claim rival : claims) {
-                    if (claim.contradicts(rival)
+                    if (NEWEST_FIRST.compare(signed, rival.signed()) == 0
+                            && !signed.digest().equals(rival.signed().digest())
                             && stateOf(rival, mounts, isWhole).isPresent()) {
-                        throw fork(
-                                claim.source().source(),
-                                rival.source().source(),
-                                claim.signed().sequence());
+                        throw fork(claim.source().source(), rival.source().source(), signed.sequence());
                     }
                 }
                 return state.get();
@@ -309,9 +303,9 @@ public final class StoredGroup {
         StoredHistory source = claim.source();
         Certificate signed = claim.signed();
         try {
+            ConfigurationChain chain = recordOf(source).chain();
             StateImage image = Optional.of(signed)
-                    .filter(each -> source.isCertified(
-                            each, SignedKind.CHECKPOINT, recordOf(source).chain()))
+                    .filter(each -> StoredHistory.isCertified(each, SignedKind.CHECKPOINT, chain, source.historyId()))
                     .flatMap(source.states())
                     .orElseThrow(() -> new MalformedStateException(
                             "no quorum has signed the snapshot of batch " + signed.sequence() + ", or it is damaged"));
@@ -341,10 +335,6 @@ public final class StoredGroup {
         var contents = new BackupFile.Contents(snapshot, List.of(), List.of());
         return new Restored(
                 executor, source.source(), group, source.historyId(), contents, List.of(), new LinkedHashSet<>());
-    }
-
-    private static long configurationOf(Certificate signed) {
-        return Membership.configurationOf(signed.slot().membership());
     }
 
     /** The longer of two branches need not be the true one, so the operator chooses. */

@@ -46,18 +46,22 @@ record StoredHistory(
         List<HeadProto> heads,
         long decided,
         long voted) {
-    /** A claimed decision, with the digest of the batch that is stored beside it. */
-    record Decision(Certificate certificate, Digest batch, Supplier<Message.Decided> read) {}
+    /** A claimed decision. The batch that its certificate names is read on demand. */
+    record Decision(Certificate certificate, Supplier<Message.Decided> read) {}
 
-    boolean isCertified(Certificate signed, SignedKind kind, ConfigurationChain chain) {
+    static long configurationOf(Certificate signed) {
+        return Membership.configurationOf(signed.slot().membership());
+    }
+
+    static boolean isCertified(Certificate signed, SignedKind kind, ConfigurationChain chain, Digest historyId) {
         Membership signers = Membership.first(chain, Ed25519.fastest()).inHistory(historyId);
         return signed.isValid(signers.numbered(signed.slot().membership()), kind);
     }
 
     /** Whether a quorum has signed anything in it, and has thereby confirmed its history id. */
     boolean isSigned(ConfigurationChain chain) {
-        return Iterables.any(checkpoints, each -> isCertified(each, SignedKind.CHECKPOINT, chain))
-                || Iterables.any(decisions, each -> isCertified(each.certificate(), SignedKind.ACCEPT, chain));
+        return Iterables.any(checkpoints, each -> isCertified(each, SignedKind.CHECKPOINT, chain, historyId))
+                || Iterables.any(decisions, each -> isCertified(each.certificate(), SignedKind.ACCEPT, chain, historyId));
     }
 
     /** The logs in a folder. It has several if it was mixed from others. */
@@ -126,8 +130,7 @@ record StoredHistory(
         });
         List<Decision> decisions = new ArrayList<>();
         certificates.forEach(signed -> Optional.ofNullable(batches.get(signed.digest()))
-                .ifPresent(batch ->
-                        decisions.add(new Decision(signed, batch.digest(), () -> new Message.Decided(signed, batch)))));
+                .ifPresent(batch -> decisions.add(new Decision(signed, () -> new Message.Decided(signed, batch)))));
         return decisions;
     }
 }
