@@ -1,10 +1,12 @@
 package org.kingcobra.bft.internal.archive.backup;
 
 import com.google.protobuf.ByteString;
-import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.message.Certificate;
@@ -16,6 +18,7 @@ import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.log.ReplicaLog;
 import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
@@ -74,27 +77,21 @@ public final class Successor {
         return signers.verifies(new Vote(SignedKind.CHECKPOINT, slot, digest, replica, signature));
     }
 
-    /**
-     * Writes a replica's files into an empty storage, which the caller must sync afterwards.
-     *
-     * @throws IOException if the storage has no space
-     */
-    public void seed(int replica, SortedMap<Integer, ByteString> votes, Storage storage) throws IOException {
-        Digest id = group.genesis().groupId();
-        require(ReplicaLog.seed(
-                storage,
-                new ReplicaLog.LogSettings(
-                        new LogOwner(id, replica, id).encode(),
-                        new SecureRandom().nextLong(),
-                        ReplicaLog.LogSettings.SEGMENT_BYTES),
-                new RecoveryResult.Snapshot(new Certificate(SignedKind.CHECKPOINT, slot, digest, votes), state)));
-        require(storage.append(GroupRecord.FILE, group.toFile()));
+    /** The successor's {@code group.yaml}. Its only history is the one that begins with this state. */
+    public GroupConfig config(SortedMap<Integer, Address> addresses, Path keyFolder, Optional<Succession> from) {
+        Optional<Digest> historyId = Optional.of(group.genesis().groupId());
+        return new GroupConfig(
+                group.genesis(), group.chain(), group.rules(), addresses, group.settings(), keyFolder, historyId, from);
     }
 
-    private static void require(Storage.Outcome outcome) throws IOException {
-        if (outcome != Storage.Outcome.WRITTEN) {
-            throw new IOException(
-                    "the disk is full or has failed: the new folder needs space for one copy of the state for each replica");
-        }
+    /** Writes a replica's files into an empty storage, which the caller must sync afterwards. */
+    public Storage.Outcome seed(int replica, SortedMap<Integer, ByteString> votes, Storage storage) {
+        Digest id = group.genesis().groupId();
+        ByteString owner = new LogOwner(id, replica, id).encode();
+        Storage.Outcome log = ReplicaLog.seed(
+                storage,
+                new ReplicaLog.LogSettings(owner, new SecureRandom().nextLong(), ReplicaLog.LogSettings.SEGMENT_BYTES),
+                new RecoveryResult.Snapshot(new Certificate(SignedKind.CHECKPOINT, slot, digest, votes), state));
+        return log == Storage.Outcome.WRITTEN ? storage.append(GroupRecord.FILE, group.toFile()) : log;
     }
 }

@@ -38,7 +38,6 @@ import org.kingcobra.bft.internal.runtime.embedded.EmbeddedGroup;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
@@ -140,29 +139,16 @@ public final class BackupProvider implements Backups.Provider {
                         authority.threshold())
                 .withStandbys(ids.subList(voters, ids.size()))
                 .withCharter(succession
-                        .map(Succession::origin)
-                        .map(Charter.NONE::withOrigin)
+                        .map(proof -> Charter.NONE.withOrigin(proof.origin()))
                         .orElse(Charter.NONE));
         Map<ClientId, ByteString> consents = new TreeMap<>();
         known.authority().stream()
                 .filter(key -> authority.includes(key.id()))
                 .forEach(key -> consents.put(key.id(), key.sign(Succession.statement(genesis.groupId()))));
 
-        GroupConfig config = new GroupConfig(
-                genesis,
-                ConfigurationChain.of(genesis),
-                rules,
-                addresses,
-                lost.settings(),
-                target.folder(),
-                Optional.of(genesis.groupId()),
-                succession.map(unsigned -> unsigned.with(consents)));
-        seed(
-                lost,
-                lost.successor(genesis, rules, config.services(), clockMicros),
-                keys.subList(0, voters),
-                keys.size(),
-                target.folder());
+        Successor successor = lost.successor(genesis, rules, lost.settings(), clockMicros);
+        GroupConfig config = successor.config(addresses, target.folder(), succession.map(proof -> proof.with(consents)));
+        seed(lost, successor, keys.subList(0, voters), keys.size(), target.folder());
         made.ifPresent(key -> config.saveIdentity(GroupConfig.AUTHORITY, key));
         known.config().ifPresent(before -> before.keys().names().forEach(config.keys()::saveName));
         made.ifPresent(key -> config.keys().saveName(GroupConfig.AUTHORITY, key.id()));

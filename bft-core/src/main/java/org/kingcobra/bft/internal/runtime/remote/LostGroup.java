@@ -35,7 +35,6 @@ import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.storage.log.FileStorage;
-import org.kingcobra.bft.internal.storage.log.Storage;
 import org.kingcobra.bft.internal.util.FolderLock;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
@@ -166,8 +165,7 @@ public final class LostGroup {
     /** The file that makes the folder a group comes later, so an interrupted recovery leaves nothing that starts. */
     void seed(Successor successor, int id, SortedMap<Integer, ByteString> votes, Path replica) throws IOException {
         try (FileStorage files = FileStorage.open(replica)) {
-            successor.seed(id, votes, files);
-            GroupFolder.write(replica, files, () -> Storage.Outcome.WRITTEN);
+            GroupFolder.write(replica, files, () -> successor.seed(id, votes, files));
         }
         if (known.isPresent() && chain().newest().authority().isPresent()) {
             RebuiltBatches.leaveIn(replica, old);

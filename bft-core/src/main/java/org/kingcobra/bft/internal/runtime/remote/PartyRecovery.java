@@ -29,7 +29,6 @@ import org.kingcobra.bft.internal.archive.backup.Successor;
 import org.kingcobra.bft.internal.archive.history.CertifiedHistory;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -155,15 +154,7 @@ public final class PartyRecovery implements Backups.Rebuilt {
                 signatures.put(consent.key(), consent.signature());
             }
         }
-        GroupConfig config = new GroupConfig(
-                genesis,
-                ConfigurationChain.of(genesis),
-                terms.rules(),
-                terms.addresses(),
-                terms.services(),
-                folder,
-                Optional.of(genesis.groupId()),
-                Optional.of(succession.with(signatures)));
+        GroupConfig config = successor.config(terms.addresses(), folder, Optional.of(succession.with(signatures)));
         checkArgument(
                 votes.size() >= genesis.size().quorum(),
                 "the new group starts on the consents of %s parties, and has %s",
