@@ -3,7 +3,6 @@ package org.kingcobra.bft.admin;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.ImmutableSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +10,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
@@ -68,22 +66,14 @@ public final class Backups {
      * A new group that holds an old one's state. The old group must stay stopped: the two would spend the same coins.
      *
      * @param genesis of the new group. No command and no vote of the old group counts in it
-     * @param oldReplicas the keys of all replicas that the old group is known to have had, including replaced ones. Destroy them
      * @param source a backup or folder that holds the last recovered batch
      * @param sequence the last recovered batch of the old group. Later batches are lost
      * @param agreedTime the old group's time at that batch
      * @param warnings further notes for the operator, in whole sentences
      */
     public record Recovery(
-            Genesis genesis,
-            Digest oldGroup,
-            Set<ClientId> oldReplicas,
-            Path source,
-            long sequence,
-            Instant agreedTime,
-            List<String> warnings) {
+            Genesis genesis, Digest oldGroup, Path source, long sequence, Instant agreedTime, List<String> warnings) {
         public Recovery {
-            oldReplicas = ImmutableSet.copyOf(oldReplicas);
             warnings = List.copyOf(warnings);
         }
     }

@@ -231,6 +231,11 @@ class InterruptedDisputeIT {
         Path successor = folder.resolve("new");
         System.out.print(run("recover --from=%s --dir=%s --service=shop=%s"
                 .formatted(folder.resolve("backup"), successor, SecondRelease.class.getName())));
+        for (Path key : MoreFiles.listFiles(config().keyFolder())) {
+            if (String.valueOf(key.getFileName()).matches("(?!replica-).*\\.p12")) {
+                Files.copy(key, successor.resolve(key.getFileName()));
+            }
+        }
         groupFile = successor.resolve(GroupConfig.FILE_NAME);
         startAll(SecondRelease.class);
     }

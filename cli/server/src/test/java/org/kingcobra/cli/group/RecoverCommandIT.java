@@ -149,6 +149,17 @@ class RecoverCommandIT {
     }
 
     @Test
+    void aDamagedFirstSourceDoesNotHideTheServicesOfAnEmbeddedGroup() throws Exception {
+        try (ReplicaGroup group = Replicas.embedded(1, NOTES)) {
+            group.client(ALICE).call(new Add());
+            Backups.take(group, folder.resolve("intact"));
+        }
+        Files.writeString(folder.resolve("damaged"), "no backup");
+
+        expect(0, "recover --rehearse --from ~/damaged ~/intact", "would reach batch", "Ignored a source");
+    }
+
+    @Test
     void anEmbeddedGroupMovesToTheNetworkWithItsKeysOnceItHasStopped() throws Exception {
         KeyFolder keys = new KeyFolder(Files.createDirectory(folder.resolve("data")));
         Identity authority = Identities.generate();
@@ -166,10 +177,10 @@ class RecoverCommandIT {
                 Backups.OldGroup.embedded(authority),
                 new Backups.NewGroup(folder.resolve("in-java"), FreeAddresses.of(1)),
                 NOTES);
-        expect(0, move, "Keys beside it: application, authority");
+        expect(0, move, "Clients keep their keys");
         try (LoopbackGroup group = recovered()) {
             group.start(Iterables.getOnlyElement(StandardServices.mounts(group.config.services())), NOTES);
-            Client client = group.awaitReady().client(group.config.identity("application"));
+            Client client = group.awaitReady().client(keys.identity("application"));
             assertEquals(1, RequestIds.call(client, "first", new Add()));
             assertEquals(3, client.call(new Add()));
         }

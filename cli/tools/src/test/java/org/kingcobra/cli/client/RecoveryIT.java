@@ -137,8 +137,10 @@ class RecoveryIT {
         assertTrue(
                 said.contains("recovered batch") && said.contains("is lost") && said.contains("must stay stopped"),
                 said);
-        assertTrue(said.contains("new-1.p12 is the key of an old replica"), said);
         assertFalse(Files.exists(folder.resolve(name + "/new-1.p12")));
+        for (String key : List.of("authority.p12", "alice.p12", "bob.p12", "gateway.p12")) {
+            Files.copy(folder.resolve("old").resolve(key), folder.resolve(name).resolve(key));
+        }
         GroupConfig config = start(name, 3);
         try (Client owner = Clients.connect(config, config.identity("authority"), LoopbackGroup.PATIENT)) {
             MacClient ledger = new MacClient(owner);

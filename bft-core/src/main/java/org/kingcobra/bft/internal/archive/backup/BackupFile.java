@@ -221,11 +221,7 @@ public final class BackupFile {
                 new Digest(header.getHistory()),
                 checkpoint.stream().toList(),
                 this::state,
-                () -> entries(DECISION)
-                        .map(BackupFile::decision)
-                        .filter(Optional::isPresent)
-                        .map(Optional::get)
-                        .iterator(),
+                () -> entries(DECISION).flatMap(BackupFile::decision).iterator(),
                 header.getHeadsList(),
                 last,
                 last);
@@ -240,9 +236,9 @@ public final class BackupFile {
                 : Optional.empty();
     }
 
-    private static Optional<StoredHistory.Decision> decision(FilePage entry) {
+    private static Stream<StoredHistory.Decision> decision(FilePage entry) {
         Supplier<Message.Decided> again = () -> decided(entry.bytes()).orElseThrow();
-        return decided(entry.bytes()).map(found -> new StoredHistory.Decision(found.certificate(), again));
+        return decided(entry.bytes()).stream().map(found -> new StoredHistory.Decision(found.certificate(), again));
     }
 
     /** The payload of the first entry of a kind; empty if there is none. */
@@ -281,7 +277,8 @@ public final class BackupFile {
             return MessageCodec.decode(BoundedProtoParser.bounded(OrderMessage.getDefaultInstance(), bytes, FIELDS_MAX))
                     .filter(Message.Decided.class::isInstance)
                     .map(Message.Decided.class::cast)
-                    .filter(found -> found.certificate().digest().equals(found.batch().digest()));
+                    .filter(found ->
+                            found.certificate().digest().equals(found.batch().digest()));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }

@@ -195,7 +195,8 @@ public final class BackupTaker {
         group = group.with(group.chain(), services.orElse(List.of()));
         waitedNanos.clear();
         byDonor.keySet().forEach(replica -> waitedNanos.put(replica, 0L));
-        LongStream accepted = responses.stream().mapToLong(each -> each.getMark().getAccepted());
+        LongStream accepted =
+                responses.stream().mapToLong(each -> each.getMark().getAccepted());
         target = Math.min(target, accepted.sorted().toArray()[quorum - 1]);
         return List.copyOf(responses);
     }
@@ -247,7 +248,8 @@ public final class BackupTaker {
 
     /** Only the newest configuration counts, because retired keys may have leaked. */
     private boolean isCertified(Certificate certificate, SignedKind kind) {
-        return StoredHistory.configurationOf(certificate) == group.chain().newest().number()
+        return StoredHistory.configurationOf(certificate)
+                        == group.chain().newest().number()
                 && StoredHistory.isCertified(certificate, kind, group.chain(), historyId.orElseThrow());
     }
 
@@ -297,7 +299,8 @@ public final class BackupTaker {
                     "chunk " + next + " of the state of batch " + sequence,
                     questions(wanted.mapToObj(index -> new AskChunk(sequence, index))),
                     response -> answers(response, FoundChunk.class).map(FoundChunk::bytes),
-                    (i, found) -> expected.substring(i * Digest.BYTES).startsWith(Digest.of(found).bytes()))) {
+                    (i, found) -> expected.substring(i * Digest.BYTES)
+                            .startsWith(Digest.of(found).bytes()))) {
                 out.accept(chunk);
                 next++;
             }

@@ -8,6 +8,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,8 +62,9 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
 
         @Override
         public Page put(Page page) {
-            ByteBuffer bytes = page.bytes().asReadOnlyByteBuffer();
-            heapBytesLeft -= bytes.remaining();
+            ByteString bytes = page.bytes();
+            int size = bytes.size();
+            heapBytesLeft -= size;
             if (heapBytesLeft >= 0) {
                 return page;
             }
@@ -75,7 +77,6 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
                             StandardOpenOption.WRITE,
                             StandardOpenOption.DELETE_ON_CLOSE);
                 }
-                int size = bytes.remaining();
                 long position = free.asRanges().stream()
                         .filter(gap -> gap.contains(gap.lowerEndpoint() + Math.max(0, size - 1)))
                         .findFirst()
@@ -84,10 +85,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
                 FilePage stored = new FilePage(path, file, position, size, page.digest());
                 free.remove(stored.extent());
                 bytesUntilReclaim -= size;
-                file.position(position);
-                while (bytes.hasRemaining()) {
-                    file.write(bytes);
-                }
+                bytes.writeTo(Channels.newOutputStream(file.position(position)));
                 return Page.from(stored);
             } catch (IOException e) {
                 throw new UncheckedIOException(

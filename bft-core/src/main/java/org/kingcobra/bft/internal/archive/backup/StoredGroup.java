@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.archive.backup;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -182,13 +182,10 @@ public final class StoredGroup {
         if (isOfAReplica(path)) {
             return List.of(path);
         }
-        try (Stream<Path> children = Files.list(path)) {
-            return children.filter(Files::isDirectory)
-                    .filter(Files::isReadable)
-                    .filter(StoredGroup::isOfAReplica)
-                    .sorted()
-                    .toList();
-        }
+        return MoreFiles.listFiles(path).stream()
+                .filter(child -> Files.isDirectory(child) && Files.isReadable(child) && isOfAReplica(child))
+                .sorted()
+                .toList();
     }
 
     private static boolean isOfAReplica(Path folder) {
@@ -198,7 +195,8 @@ public final class StoredGroup {
 
     /** With a trusted record, only the links of its chain come from the source, and those prove themselves. */
     private GroupRecord recordOf(StoredHistory source) {
-        return known.orElse(source.group()).knowing(source.group().chain().pages().values());
+        return known.orElse(source.group())
+                .knowing(source.group().chain().pages().values());
     }
 
     /** The group that the files claim to be of, for a caller that has no group.yaml. A folder's record may be lost or old. */

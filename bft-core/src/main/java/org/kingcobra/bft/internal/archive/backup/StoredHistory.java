@@ -61,7 +61,8 @@ record StoredHistory(
     /** Whether a quorum has signed anything in it, and has thereby confirmed its history id. */
     boolean isSigned(ConfigurationChain chain) {
         return Iterables.any(checkpoints, each -> isCertified(each, SignedKind.CHECKPOINT, chain, historyId))
-                || Iterables.any(decisions, each -> isCertified(each.certificate(), SignedKind.ACCEPT, chain, historyId));
+                || Iterables.any(
+                        decisions, each -> isCertified(each.certificate(), SignedKind.ACCEPT, chain, historyId));
     }
 
     /** The logs in a folder. It has several if it was mixed from others. */
@@ -78,7 +79,8 @@ record StoredHistory(
             Optional<LogOwner> owner = LogOwner.decode(bytes);
             Optional<GroupRecord> group = owner.flatMap(named -> groups.stream()
                     .filter(each -> each.genesis().groupId().equals(named.group()))
-                    .reduce((first, later) -> first.knowing(later.chain().pages().values())));
+                    .reduce((first, later) ->
+                            first.knowing(later.chain().pages().values())));
             group.ifPresent(
                     record -> found.add(inLog(folder, record, owner.get().historyId(), log, bytes)));
         }

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
+import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +103,7 @@ public final class BackupProvider implements Backups.Provider {
         Genesis genesis = GroupFolder.newGenesis(
                 Identities.nonce(), Lists.transform(keys, Identity::id), n, options.governingKeys());
         GroupConfig.Rules rules = lost.rulesForThisHeap(options, n);
-        seed(lost, lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
+        seed(lost, lost.successor(genesis, rules, nowMicros()), keys, n, folder);
         GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);
         Backups.Recovery report = lost.report(genesis, rules);
         report.warnings().forEach(LoggerFactory.getLogger(Backups.class)::warn);
@@ -132,22 +133,19 @@ public final class BackupProvider implements Backups.Provider {
         List<Identity> keys = keys(addresses.size());
         List<ClientId> ids = Lists.transform(keys, Identity::id);
         GroupConfig.Rules rules = lost.rules(target.rules());
-        Genesis genesis = new Genesis(
-                        rules.commitIn(Identities.nonce()),
-                        ids.subList(0, voters),
-                        authority.keys(),
-                        authority.threshold())
-                .withStandbys(ids.subList(voters, ids.size()))
-                .withCharter(succession
-                        .map(proof -> Charter.NONE.withOrigin(proof.origin()))
-                        .orElse(Charter.NONE));
+        Charter charter =
+                succession.map(proof -> Charter.NONE.withOrigin(proof.origin())).orElse(Charter.NONE);
+        Genesis genesis = GroupFolder.newGenesis(
+                        rules.commitIn(Identities.nonce()), ids, voters, Optional.of(authority))
+                .withCharter(charter);
         Map<ClientId, ByteString> consents = new TreeMap<>();
         known.authority().stream()
                 .filter(key -> authority.includes(key.id()))
                 .forEach(key -> consents.put(key.id(), key.sign(Succession.statement(genesis.groupId()))));
 
-        Successor successor = lost.successor(genesis, rules, lost.settings(), clockMicros);
-        GroupConfig config = successor.config(addresses, target.folder(), succession.map(proof -> proof.with(consents)));
+        Successor successor = lost.successor(genesis, rules, clockMicros);
+        GroupConfig config =
+                successor.config(addresses, target.folder(), succession.map(proof -> proof.with(consents)));
         seed(lost, successor, keys.subList(0, voters), keys.size(), target.folder());
         made.ifPresent(key -> config.saveIdentity(GroupConfig.AUTHORITY, key));
         known.config().ifPresent(before -> before.keys().names().forEach(config.keys()::saveName));
@@ -203,13 +201,9 @@ public final class BackupProvider implements Backups.Provider {
             throw new IOException(
                     folder + " is inside " + from + ", which a recovery only reads: choose a folder elsewhere");
         }
-        if (Files.exists(folder)) {
-            try (Stream<Path> files = Files.list(folder)) {
-                if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
-                    throw new IOException(
-                            folder + " is not empty, and a recovery never overwrites a file: choose a new folder");
-                }
-            }
+        if (Files.exists(folder) && !Iterables.all(MoreFiles.listFiles(folder), file -> file.endsWith("lost+found"))) {
+            throw new IOException(
+                    folder + " is not empty, and a recovery never overwrites a file: choose a new folder");
         }
     }
 

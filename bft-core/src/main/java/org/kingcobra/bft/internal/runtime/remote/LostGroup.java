@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.runtime.remote;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -37,7 +36,6 @@ import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.storage.log.FileStorage;
 import org.kingcobra.bft.internal.util.FolderLock;
 import org.kingcobra.bft.membership.ConfigurationChain;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.MalformedStateException;
 
@@ -82,7 +80,7 @@ public final class LostGroup {
     }
 
     /** An embedded group has no settings, and the standalone server mounts request ids only with this one. */
-    SortedMap<String, String> settings() {
+    private SortedMap<String, String> settings() {
         String seconds = Long.toString(IdempotencyService.DEFAULT_RETENTION.toSeconds());
         return known.map(GroupConfig::services)
                 .orElse(ImmutableSortedMap.of(IdempotencyService.RETENTION_SETTING, seconds));
@@ -153,13 +151,10 @@ public final class LostGroup {
                 storedMebibytesMax);
     }
 
-    Successor successor(
-            Genesis genesis, GroupConfig.Rules rules, SortedMap<String, String> settings, long clockMicros) {
-        return new Successor(
-                old.executor(),
-                new GroupRecord(
-                        genesis, ConfigurationChain.of(genesis), rules, GroupRecord.servicesOf(mounts), settings),
-                clockMicros);
+    Successor successor(Genesis genesis, GroupConfig.Rules rules, long clockMicros) {
+        var services = GroupRecord.servicesOf(mounts);
+        GroupRecord group = new GroupRecord(genesis, ConfigurationChain.of(genesis), rules, services, settings());
+        return new Successor(old.executor(), group, clockMicros);
     }
 
     /** The file that makes the folder a group comes later, so an interrupted recovery leaves nothing that starts. */
@@ -191,11 +186,6 @@ public final class LostGroup {
                     + ". A jump of this size requires confirmation: start the replicas with --confirm-date and"
                     + " today's date.");
         }
-        Set<ClientId> replicas = chain().newestFirst()
-                .flatMap(configuration -> configuration.members().values().stream())
-                .map(member -> member.key())
-                .collect(ImmutableSet.toImmutableSet());
-        return new Backups.Recovery(
-                genesis, old.group().genesis().groupId(), replicas, old.source(), sequence, time, warnings);
+        return new Backups.Recovery(genesis, old.group().genesis().groupId(), old.source(), sequence, time, warnings);
     }
 }

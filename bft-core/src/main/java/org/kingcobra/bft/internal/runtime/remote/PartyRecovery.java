@@ -86,7 +86,7 @@ public final class PartyRecovery implements Backups.Rebuilt {
                 old.services(),
                 old.keyFolder());
         genesis = terms.genesis().withCharter(terms.genesis().charter().withOrigin(succession.origin()));
-        successor = lost.successor(genesis, terms.rules(), terms.services(), succession.clockMicros());
+        successor = lost.successor(genesis, terms.rules(), succession.clockMicros());
     }
 
     /** Anybody can make a card in any name. So each must have its party's old key, unless the caller has confirmed a change. */
