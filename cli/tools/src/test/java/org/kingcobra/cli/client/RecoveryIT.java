@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,7 +131,7 @@ class RecoveryIT {
         assertRecovers("survivor", acknowledged.get());
     }
 
-    private void assertRecovers(String source, long aliceAtLeast) throws UsageException {
+    private void assertRecovers(String source, long aliceAtLeast) throws IOException, UsageException {
         String name = "from-" + source;
         String said =
                 run(0, "recover", "--from", file(source), "--dir", file(name), "--config", file("old/group.yaml"));

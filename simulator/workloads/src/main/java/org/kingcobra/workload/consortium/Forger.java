@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.archive.backup.BackupFile;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
@@ -34,7 +35,6 @@ import org.kingcobra.bft.internal.node.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.storage.transfer.Manifest;
 import org.kingcobra.bft.internal.storage.transfer.TransferCodec;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
-import org.kingcobra.bft.internal.util.wire.BackupHeaderProto;
 import org.kingcobra.bft.internal.util.wire.BackupRequest;
 import org.kingcobra.bft.internal.util.wire.BackupResponse;
 import org.kingcobra.bft.internal.util.wire.HistoryBatchProto;
@@ -44,6 +44,8 @@ import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.sim.internal.group.ScriptedReplica;
 import org.kingcobra.sim.internal.kernel.BitFlips;
 import org.kingcobra.sim.random.RandomStream;
@@ -379,14 +381,8 @@ final class Forger {
             case 0 -> entries.put(DECISION, decision(last + 1));
             case 1 -> {
                 entries.put(DECISION, decision(last + 1));
-                BackupHeaderProto.Builder header =
-                        BackupHeaderProto.parseFrom(entries.get(HEADER).get(0)).toBuilder();
-                entries.get(HEADER)
-                        .set(
-                                0,
-                                header.setHistory(Digest.of(file).bytes())
-                                        .build()
-                                        .toByteString());
+                BackupFile.Header header = headerOf(entries);
+                replaceHeader(entries, new BackupFile.Header(header.group(), Digest.of(file), header.heads()));
             }
             case 2 -> {
                 CertificateProto real =
@@ -415,15 +411,14 @@ final class Forger {
     }
 
     /** A backup whose signatures all verify. Its unsigned fields are false, and it may lack its last batches. */
-    ByteString misleadingBackup(ByteString file) throws InvalidProtocolBufferException {
+    ByteString misleadingBackup(ByteString file) throws MalformedStateException {
         ListMultimap<Byte, ByteString> entries = entriesOf(file);
         List<ByteString> decisions = entries.get(DECISION);
         decisions
                 .subList(Math.max(0, decisions.size() - random.below(2)), decisions.size())
                 .clear();
-        BackupHeaderProto.Builder header =
-                BackupHeaderProto.parseFrom(entries.get(HEADER).get(0)).toBuilder();
-        GroupRecord real = GroupRecord.decode(header.getGroup()).orElseThrow();
+        BackupFile.Header header = headerOf(entries);
+        GroupRecord real = GroupRecord.decode(header.group());
         GroupConfig.Rules rules = new GroupConfig.Rules(
                 real.rules().window(),
                 real.rules().checkpointInterval(),
@@ -433,19 +428,17 @@ final class Forger {
                 real.rules().batchEnvelopesMax(),
                 real.rules().envelopeBytesMax(),
                 real.rules().storedMebibytesMax());
-        header.clearHeads()
-                .setGroup(new GroupRecord(real.genesis(), real.chain(), rules, List.of(), real.settings()).encode());
-        entries.get(HEADER).set(0, header.build().toByteString());
+        GroupRecord forged = new GroupRecord(real.genesis(), real.chain(), rules, List.of(), real.settings());
+        replaceHeader(entries, new BackupFile.Header(forged.encode(), header.historyId(), List.of()));
         return withEntries(file, entries);
     }
 
     /** A valid backup that has only the checkpoint of this one. */
-    static ByteString cutBackup(ByteString file) throws InvalidProtocolBufferException {
+    static ByteString cutBackup(ByteString file) {
         ListMultimap<Byte, ByteString> entries = entriesOf(file);
         entries.removeAll(DECISION);
-        BackupHeaderProto header =
-                BackupHeaderProto.parseFrom(entries.get(HEADER).get(0));
-        entries.get(HEADER).set(0, header.toBuilder().clearHeads().build().toByteString());
+        BackupFile.Header header = headerOf(entries);
+        replaceHeader(entries, new BackupFile.Header(header.group(), header.historyId(), List.of()));
         return withEntries(file, entries);
     }
 
@@ -453,7 +446,7 @@ final class Forger {
      * Two backups that hold the true pieces of this one only together. Each has some decisions, in any order, repeated and among
      * false ones. Only the second has the checkpoint's true state, and only the first has heads.
      */
-    List<ByteString> scatteredBackups(ByteString file, long last) throws InvalidProtocolBufferException {
+    List<ByteString> scatteredBackups(ByteString file, long last) {
         List<ListMultimap<Byte, ByteString>> parts = List.of(entriesOf(file), entriesOf(cutBackup(file)));
         List<ByteString> real = parts.get(0).removeAll(DECISION);
         parts.get(0).put(PAGE, ByteString.EMPTY);
@@ -481,6 +474,15 @@ final class Forger {
                     decisions.set(decisions.size() - 1, MessageCodec.encode(new Message.Decided(rival, other)));
                     return withEntries(file, entries);
                 });
+    }
+
+    private static BackupFile.Header headerOf(ListMultimap<Byte, ByteString> entries) {
+        return RecordCodec.of(BackupFile.Header.class)
+                .readBack(entries.get(HEADER).get(0));
+    }
+
+    private static void replaceHeader(ListMultimap<Byte, ByteString> entries, BackupFile.Header header) {
+        entries.get(HEADER).set(0, RecordCodec.of(BackupFile.Header.class).encode(header));
     }
 
     private static ByteString firstLine(ByteString file) {

@@ -105,7 +105,7 @@ final class Recoveries {
      */
     private static Backups.Rebuilt rebuildAmongForgeries(
             GroupDriver lost, List<Path> honest, List<Path> cut, Consortium parties, GroupConfig.Rules rules)
-            throws IOException {
+            throws IOException, MalformedStateException {
         Backups.Recovery alone =
                 rebuild(lost, honest.subList(0, 1), parties, rules).recovery();
         ByteString real = ByteString.copyFrom(Files.readAllBytes(honest.get(0)));

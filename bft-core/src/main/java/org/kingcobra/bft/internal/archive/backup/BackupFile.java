@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteSource;
 import com.google.common.io.MoreFiles;
@@ -36,11 +35,12 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.storage.log.RecoveryResult;
 import org.kingcobra.bft.internal.storage.state.Page;
 import org.kingcobra.bft.internal.storage.state.StateImage;
-import org.kingcobra.bft.internal.util.wire.BackupHeaderProto;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * The file of a backup: a line of text, entries, and the SHA-256 of all that. An entry is its kind (1 byte), its length (4
@@ -60,7 +60,7 @@ public final class BackupFile {
     /** A header keeps only the last heads. Each covers all answers before it. */
     private static final int HEADS_MAX = 1 << 12;
 
-    /** A {@code BackupHeaderProto}. It comes first. */
+    /** A {@link Header}. It comes first. */
     private static final byte HEADER = 1;
 
     /** A DECIDED message. They follow each other from the checkpoint on. */
@@ -71,6 +71,14 @@ public final class BackupFile {
 
     private static final byte SUMMARY = 4;
     private static final byte PAGE = 5;
+
+    /**
+     * The first entry, in the encoding of {@link RecordCodec}.
+     *
+     * @param group an encoded {@link GroupRecord}
+     * @param heads as in {@link Contents}
+     */
+    public record Header(ByteString group, Digest historyId, List<HeadProto> heads) {}
 
     /**
      * The input of a replay.
@@ -132,14 +140,8 @@ public final class BackupFile {
             this.out = new DataOutputStream(new BufferedOutputStream(
                     new DigestOutputStream(Channels.newOutputStream(channel), sha256), BUFFER_BYTES));
             out.write(MAGIC);
-            write(
-                    HEADER,
-                    BackupHeaderProto.newBuilder()
-                            .setGroup(group.encode())
-                            .setHistory(historyId.bytes())
-                            .addAllHeads(Iterables.skip(heads, Math.max(0, heads.size() - HEADS_MAX)))
-                            .build()
-                            .toByteString());
+            List<HeadProto> last = heads.subList(Math.max(0, heads.size() - HEADS_MAX), heads.size());
+            write(HEADER, RecordCodec.of(Header.class).encode(new Header(group.encode(), historyId, last)));
         }
 
         void decision(Message.Decided decided) throws IOException {
@@ -193,36 +195,33 @@ public final class BackupFile {
         FileChannel channel = FileChannel.open(file);
         try {
             return new BackupFile(file, channel).claims();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | MalformedStateException | RuntimeException e) {
             channel.close();
             throw new IOException(
                     file + " is damaged, truncated or not a backup of this release: " + e.getMessage(), e);
         }
     }
 
-    private StoredHistory claims() throws IOException {
+    private StoredHistory claims() throws IOException, MalformedStateException {
         checkArgument(isBackup(path), "it begins differently");
         byte[] checksum = MoreFiles.asByteSource(path)
                 .slice(0, end)
                 .hash(Hashing.sha256())
                 .asBytes();
         checkArgument(Arrays.equals(checksum, bytes(end, Digest.BYTES)), "its checksum does not match");
-        BackupHeaderProto header = BackupHeaderProto.parseFrom(
-                BoundedProtoParser.bounded(BackupHeaderProto.getDefaultInstance(), first(HEADER), FIELDS_MAX));
-        GroupRecord group = GroupRecord.decode(header.getGroup())
-                .orElseThrow(() -> new IOException("its record of the group is malformed"));
+        Header header = RecordCodec.of(Header.class).decodeCanonical(first(HEADER), RecordCodec.NEWEST);
         Optional<Certificate> checkpoint = MessageCodec.decodeCertificate(
                 BoundedProtoParser.parse(CertificateProto.getDefaultInstance(), first(CHECKPOINT)));
         long last = checkpoint.map(Certificate::sequence).orElse(0L)
                 + entries(DECISION).count();
         return new StoredHistory(
                 path,
-                group,
-                new Digest(header.getHistory()),
+                GroupRecord.decode(header.group()),
+                header.historyId(),
                 checkpoint.stream().toList(),
                 this::state,
                 () -> entries(DECISION).flatMap(BackupFile::decision).iterator(),
-                header.getHeadsList(),
+                header.heads(),
                 last,
                 last);
     }

@@ -207,7 +207,7 @@ public final class BackupTaker {
         CountDownLatch all = new CountDownLatch(configuration.size().n());
         var request = questions(Stream.of(new AskCheckpoint())).setConfiguration(configuration.number());
         for (int voter : configuration.voters()) {
-            var unused = donors.ask(voter, request.clone()).whenComplete((response, failure) -> {
+            var unused = donors.ask(voter, request).whenComplete((response, failure) -> {
                 if (response != null) {
                     responses.put(voter, response);
                 }

@@ -127,7 +127,11 @@ public record GroupRecord(
     /** Empty if the file is damaged. */
     public static Optional<GroupRecord> fromFile(ByteString bytes) {
         ByteString body = bytes.substring(0, Math.max(0, bytes.size() - Digest.BYTES));
-        return bytes.endsWith(Digest.of(body).bytes()) ? decode(body) : Optional.empty();
+        try {
+            return bytes.endsWith(Digest.of(body).bytes()) ? Optional.of(decode(body)) : Optional.empty();
+        } catch (MalformedStateException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /** The bytes in the header of a backup. */
@@ -147,21 +151,15 @@ public record GroupRecord(
                 genesis.charter().origin()));
     }
 
-    /** Keeps the links of the chain that prove themselves. Empty if the bytes or the genesis in them are malformed. */
-    public static Optional<GroupRecord> decode(ByteString bytes) {
-        try {
-            Stored stored = CODEC.decodeCanonical(bytes, RecordCodec.NEWEST);
-            SortedMap<ClientId, String> parties = new TreeMap<>();
-            Streams.forEachPair(stored.authorityKeys.stream(), stored.parties.stream(), parties::put);
-            Genesis genesis = new Genesis(
-                            stored.nonce, stored.replicas, stored.authorityKeys, stored.authorityThreshold)
-                    .withStandbys(stored.standbys)
-                    .withCharter(new Charter(parties, stored.operators, stored.settings, stored.origin));
-            ConfigurationChain first = ConfigurationChain.of(genesis);
-            GroupRecord group = new GroupRecord(genesis, first, stored.rules, stored.services, stored.settings);
-            return Optional.of(group.knowing(stored.chain));
-        } catch (MalformedStateException | IllegalArgumentException e) {
-            return Optional.empty();
-        }
+    /** Keeps the links of the chain that prove themselves. Throws {@link IllegalArgumentException} for a malformed genesis. */
+    public static GroupRecord decode(ByteString bytes) throws MalformedStateException {
+        Stored stored = CODEC.decodeCanonical(bytes, RecordCodec.NEWEST);
+        SortedMap<ClientId, String> parties = new TreeMap<>();
+        Streams.forEachPair(stored.authorityKeys.stream(), stored.parties.stream(), parties::put);
+        Genesis genesis = new Genesis(stored.nonce, stored.replicas, stored.authorityKeys, stored.authorityThreshold)
+                .withStandbys(stored.standbys)
+                .withCharter(new Charter(parties, stored.operators, stored.settings, stored.origin));
+        return new GroupRecord(genesis, ConfigurationChain.of(genesis), stored.rules, stored.services, stored.settings)
+                .knowing(stored.chain);
     }
 }

@@ -44,6 +44,7 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.storage.transfer.TransferSettings;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
@@ -51,6 +52,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Backups of groups on the network, and the groups that are bootstrapped on them. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -236,6 +238,37 @@ class BackupsIT {
         BackupFile.write(
                 file, old.group(), old, new BackupFile.Contents(old.contents().snapshot(), decisions, List.of()));
         return file;
+    }
+
+    @Test
+    void aStateWithIndexChunksIsCopiedWhole() throws Exception {
+        int pagesInOneIndexChunk = TransferSettings.DEFAULT.chunkBytes() / Digest.BYTES;
+        int lines = pagesInOneIndexChunk + 500;
+        GroupConfig.Rules usual = group.config.rules();
+        GroupConfig.Rules tinyPages = new GroupConfig.Rules(
+                usual.window(),
+                usual.checkpointInterval(),
+                usual.clientsMax(),
+                usual.rememberedBytesMax(),
+                /* pageBytes= */ 64,
+                usual.batchEnvelopesMax(),
+                usual.envelopeBytesMax(),
+                usual.storedMebibytesMax());
+        GroupConfig config = GroupConfig.create(folder.resolve("large"), FreeAddresses.of(1), tinyPages);
+        Path file = folder.resolve("backup");
+        try (LoopbackGroup large = new LoopbackGroup(config)) {
+            Client alice = large.start(Chronicle.MOUNT).awaitReady().client(ALICE);
+            IntStream.range(0, lines).forEach(line -> append(alice, "line ".repeat(20) + line));
+        }
+        try (LoopbackGroup large = new LoopbackGroup(config)) { // The clean stop has taken a checkpoint.
+            large.start(Chronicle.MOUNT).awaitReady();
+            Backups.take(config, config.identity(GroupConfig.AUTHORITY), file);
+        }
+
+        StoredGroup.Restored state = new StoredGroup(file).restore(List.of(Chronicle.MOUNT));
+
+        assertTrue(state.contents().snapshot().orElseThrow().state().pages().size() > pagesInOneIndexChunk);
+        assertEquals(lines, state.executor().service(Chronicle.class).lines().size());
     }
 
     @Test
