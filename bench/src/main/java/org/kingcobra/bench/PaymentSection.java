@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.InterleavedRuns.MeasuredSystem;
 import org.kingcobra.bench.measure.Pipeline;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaGroup;
@@ -42,17 +43,11 @@ final class PaymentSection {
     }
 
     private static Pipeline.Target paying(List<Client> clients) {
-        return (payer, receipt) -> {
+        return payer -> {
             Money.Pay pay = new Money.Pay(
                     clients.get((payer + 1) % clients.size()).id(),
                     1L + ThreadLocalRandom.current().nextInt(AMOUNT_MAX));
-            var unused = clients.get(payer).submit(pay).whenComplete((answer, failure) -> {
-                if (failure != null || !answer.isDone()) {
-                    receipt.failed("a payment failed: " + (failure == null ? answer : failure));
-                } else {
-                    receipt.answered();
-                }
-            });
+            return clients.get(payer).submit(pay).thenAccept(Answer::orThrow);
         };
     }
 }

@@ -36,18 +36,8 @@ public final class EchoService implements Service {
     /** The operations of clients that do not wait. */
     public static Pipeline.Target sending(List<Client> clients, int payloadBytes) {
         ByteString payload = ByteString.copyFrom(new byte[payloadBytes]);
-        return (client, receipt) -> {
-            var unused = untyped(clients.get(client))
-                    .submit(TAG, payload)
-                    .thenAccept(reply -> expectEcho(reply, payload))
-                    .whenComplete((done, failure) -> {
-                        if (failure == null) {
-                            receipt.answered();
-                        } else {
-                            receipt.failed(failure.toString());
-                        }
-                    });
-        };
+        return client ->
+                untyped(clients.get(client)).submit(TAG, payload).thenAccept(reply -> expectEcho(reply, payload));
     }
 
     private static void expectEcho(Reply reply, ByteString payload) {

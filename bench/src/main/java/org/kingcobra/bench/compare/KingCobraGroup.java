@@ -21,6 +21,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.runtime.embedded.GroupLauncher;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.ReplicaMetrics;
@@ -119,17 +120,11 @@ final class KingCobraGroup implements MeasuredGroup {
         List<Client> clients = Stream.generate(() -> connect(Identities.generate()))
                 .limit(count)
                 .toList();
-        return new Pipeline(new Pipeline.Shape(count, IN_FLIGHT), (client, receipt) -> {
-            var unused = clients.get(client)
-                    .submit(ByteString.copyFrom(ValueTable.randomValue()))
-                    .whenComplete((reply, failure) -> {
-                        if (failure == null && reply.isDone()) {
-                            receipt.answered();
-                        } else {
-                            receipt.failed("a put failed: " + (failure == null ? reply : failure));
-                        }
-                    });
-        });
+        return new Pipeline(
+                new Pipeline.Shape(count, IN_FLIGHT),
+                client -> clients.get(client)
+                        .submit(ByteString.copyFrom(ValueTable.randomValue()))
+                        .thenAccept(Reply::orThrow));
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import org.kingcobra.bench.measure.Pipeline;
@@ -52,17 +53,15 @@ public final class NumberedLoad implements Pipeline.Target {
     }
 
     @Override
-    public void send(int client, Pipeline.Receipt receipt) {
+    public CompletableFuture<?> send(int client) {
         long number = ThreadLocalRandom.current().nextLong();
-        var unused = untyped(clients.get(client)).submit(TAG, bytes(number)).whenComplete((reply, failure) -> {
-            if (failure != null || !reply.isDone()) {
-                receipt.failed("an operation failed: " + (failure == null ? reply : failure));
-            } else {
-                count.increment();
-                sum.add(number);
-                receipt.answered();
-            }
-        });
+        return untyped(clients.get(client))
+                .submit(TAG, bytes(number))
+                .thenApply(Reply::orThrow)
+                .thenRun(() -> {
+                    count.increment();
+                    sum.add(number);
+                });
     }
 
     public Total acknowledged() {

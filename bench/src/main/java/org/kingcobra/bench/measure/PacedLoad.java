@@ -2,7 +2,6 @@ package org.kingcobra.bench.measure;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.load.internal.OpenLoop;
 import org.kingcobra.bench.load.internal.Pacer;
@@ -18,31 +17,18 @@ public final class PacedLoad implements AutoCloseable {
     private final Pacer pacer;
     private volatile String failure = "";
 
-    private PacedLoad(Pipeline.Shape shape, Pipeline.Target target, double perSecond) {
+    /** Starts to send at this rate, in operations a second of all clients together. */
+    public PacedLoad(Pipeline.Shape shape, Pipeline.Target target, double perSecond) {
         OpenLoop.Plan plan = new OpenLoop.Plan(
                 perSecond, Duration.ofNanos(Long.MAX_VALUE), shape.clients() * shape.outstanding(), BACKLOG_MAX);
-        this.pacer = Pacer.start(
-                plan, Runnable::run, (number, onEnd) -> target.send((int) (number % shape.clients()), receipt(onEnd)));
-    }
-
-    /** Starts to send at this rate, in operations a second of all clients together. */
-    public static PacedLoad start(Pipeline.Shape shape, Pipeline.Target target, double perSecond) {
-        return new PacedLoad(shape, target, perSecond);
-    }
-
-    private Pipeline.Receipt receipt(Consumer<Ending> onEnd) {
-        return new Pipeline.Receipt() {
-            @Override
-            public void answered() {
-                onEnd.accept(Ending.OK);
-            }
-
-            @Override
-            public void failed(String reason) {
-                failure = reason;
-                onEnd.accept(Ending.ERROR);
-            }
-        };
+        this.pacer = Pacer.start(plan, Runnable::run, (number, onEnd) -> {
+            var unused = target.send((int) (number % shape.clients())).whenComplete((answer, thrown) -> {
+                if (thrown != null) {
+                    failure = Pipeline.reasonOf(thrown);
+                }
+                onEnd.accept(thrown == null ? Ending.OK : Ending.ERROR);
+            });
+        });
     }
 
     /**

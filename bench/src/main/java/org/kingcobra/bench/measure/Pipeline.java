@@ -2,6 +2,8 @@ package org.kingcobra.bench.measure;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,16 +19,9 @@ public final class Pipeline implements Load {
     public interface Target {
         /**
          * Sends one request of a client, and returns without waiting for its answer. Each client has one calling
-         * thread.
+         * thread. The future fails unless the request has succeeded.
          */
-        void send(int client, Receipt receipt);
-    }
-
-    /** Receives the outcome of a request once, on any thread. */
-    public interface Receipt {
-        void answered();
-
-        void failed(String reason);
+        CompletableFuture<?> send(int client);
     }
 
     private final Shape shape;
@@ -56,6 +51,10 @@ public final class Pipeline implements Load {
         return new Window(run.answers.sum(), System.nanoTime() - run.startNanos, run.latencies, Window.NOT_MEASURED);
     }
 
+    static String reasonOf(Throwable thrown) {
+        return "an operation failed: " + (thrown instanceof CompletionException ? thrown.getCause() : thrown);
+    }
+
     /** One window. */
     private final class Run {
         private final long startNanos;
@@ -74,7 +73,16 @@ public final class Pipeline implements Load {
             // The pipeline fills once, even if the thread started late.
             for (long sent = 0; sent < shape.outstanding() || System.nanoTime() - startNanos < nanos; sent++) {
                 take(free, 1);
-                target.send(client, new Clock(free));
+                long sentNanos = System.nanoTime();
+                var unused = target.send(client).whenComplete((answer, thrown) -> {
+                    if (thrown == null) {
+                        latencies.recordValue(System.nanoTime() - sentNanos);
+                        answers.increment();
+                    } else {
+                        failure = reasonOf(thrown);
+                    }
+                    free.release();
+                });
             }
             take(free, shape.outstanding());
         }
@@ -84,29 +92,6 @@ public final class Pipeline implements Load {
             String reason = taken ? failure : "no answer for " + SILENCE_SECONDS_MAX + " s";
             if (!reason.isEmpty()) {
                 throw new LoadFailedException(reason);
-            }
-        }
-
-        /** One request's stop-watch. */
-        private final class Clock implements Receipt {
-            private final Semaphore free;
-            private final long sentNanos = System.nanoTime();
-
-            Clock(Semaphore free) {
-                this.free = free;
-            }
-
-            @Override
-            public void answered() {
-                latencies.recordValue(System.nanoTime() - sentNanos);
-                answers.increment();
-                free.release();
-            }
-
-            @Override
-            public void failed(String reason) {
-                failure = reason;
-                free.release();
             }
         }
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,6 +17,7 @@ import org.kingcobra.bench.load.internal.LoadFailedException;
 
 class LoadTest {
     private static final long NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final CompletableFuture<Boolean> ANSWERED = CompletableFuture.completedFuture(true);
 
     @Test
     void aClosedLoopCountsEveryAnswerAndItsLatency() {
@@ -28,9 +30,8 @@ class LoadTest {
     /** Two threads that resize a histogram at once can leave it with a range that does not decode. */
     @Test
     void theHistogramOfALoadHoldsAnyLatencyWithoutResizing() {
-        for (Load load : List.of(
-                new ClosedLoop(2, client -> {}),
-                new Pipeline(new Pipeline.Shape(2, 1), (client, receipt) -> receipt.answered()))) {
+        for (Load load :
+                List.of(new ClosedLoop(2, client -> {}), new Pipeline(new Pipeline.Shape(2, 1), client -> ANSWERED))) {
             Window window = load.run(0);
             assertFalse(window.latencyNanos().isAutoResize());
 
@@ -61,11 +62,8 @@ class LoadTest {
     void everyRequestOfAPipelineCountsAsOneOperation() {
         AtomicLong sent = new AtomicLong();
         Pipeline.Shape shape = new Pipeline.Shape(2, 4);
-        Window window = new Pipeline(shape, (client, receipt) -> {
-                    sent.incrementAndGet();
-                    receipt.answered();
-                })
-                .run(NANOS);
+        Window window =
+                new Pipeline(shape, client -> CompletableFuture.completedFuture(sent.incrementAndGet())).run(NANOS);
         assertEquals(sent.get(), window.operations());
         assertEquals(sent.get(), window.latencyNanos().getTotalCount());
     }
@@ -73,17 +71,19 @@ class LoadTest {
     @Test
     void aPipelineKeepsNoMoreUnansweredThanItsShapeAndWaitsForTheLast() {
         AtomicInteger most = new AtomicInteger();
-        Deque<Pipeline.Receipt> unanswered = new ArrayDeque<>();
-        Window window = new Pipeline(new Pipeline.Shape(1, 4), (client, receipt) -> {
-                    unanswered.add(receipt);
+        Deque<CompletableFuture<Boolean>> unanswered = new ArrayDeque<>();
+        Window window = new Pipeline(new Pipeline.Shape(1, 4), client -> {
+                    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+                    unanswered.add(answer);
                     most.accumulateAndGet(unanswered.size(), Math::max);
                     if (unanswered.size() == 4) {
-                        unanswered.forEach(Pipeline.Receipt::answered);
+                        unanswered.forEach(each -> each.complete(true));
                         unanswered.clear();
                     }
                     if (most.get() == 4 && unanswered.size() == 1) {
-                        unanswered.remove().answered(); // so that none is left open at the end
+                        unanswered.remove().complete(true); // so that none is left open at the end
                     }
+                    return answer;
                 })
                 .run(NANOS);
         assertEquals(4, most.get());
@@ -92,15 +92,19 @@ class LoadTest {
 
     @Test
     void aPipelineFillsOnceAlthoughItsWindowIsOver() {
-        Pipeline pipeline = new Pipeline(new Pipeline.Shape(2, 4), (client, receipt) -> receipt.answered());
+        Pipeline pipeline = new Pipeline(new Pipeline.Shape(2, 4), client -> ANSWERED);
         assertEquals(8, pipeline.run(0).operations());
     }
 
     @Test
     void aRefusedRequestFailsThePipeline() {
-        Pipeline pipeline = new Pipeline(new Pipeline.Shape(1, 2), (client, receipt) -> receipt.failed("status 5"));
+        Pipeline pipeline = new Pipeline(
+                new Pipeline.Shape(1, 2),
+                client -> ANSWERED.thenRun(() -> {
+                    throw new IllegalStateException("status 5");
+                }));
         assertEquals(
-                "status 5",
+                "an operation failed: java.lang.IllegalStateException: status 5",
                 assertThrows(LoadFailedException.class, () -> pipeline.run(NANOS))
                         .getMessage());
     }

@@ -5,26 +5,33 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 
 class PacedLoadTest {
-    private final BlockingQueue<Pipeline.Receipt> sent = new LinkedBlockingQueue<>();
+    private final BlockingQueue<CompletableFuture<Boolean>> sent = new LinkedBlockingQueue<>();
+    private final AtomicInteger sends = new AtomicInteger();
 
     @Test
     void aLapEndsAfterAnswersAndAFailedRequestFailsTheLoad() throws InterruptedException {
-        PacedLoad load = PacedLoad.start(
-                new Pipeline.Shape(2, 1),
-                (client, receipt) -> {
-                    receipt.answered();
-                    sent.add(receipt);
+        // With one request in flight, the second is sent only when the first has been answered.
+        PacedLoad load = new PacedLoad(
+                new Pipeline.Shape(1, 1),
+                client -> {
+                    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+                    sent.add(answer);
+                    return sends.incrementAndGet() <= 2 ? answer : CompletableFuture.completedFuture(true);
                 },
                 1_000);
-        Pipeline.Receipt first = sent.take();
+        sent.take().complete(true);
+        CompletableFuture<Boolean> second = sent.take();
         assertTrue(load.lapPauseMillis() >= 0);
-        first.failed("refused");
+        second.completeExceptionally(new IllegalStateException("refused"));
         assertEquals(
-                "refused", assertThrows(LoadFailedException.class, load::close).getMessage());
+                "an operation failed: java.lang.IllegalStateException: refused",
+                assertThrows(LoadFailedException.class, load::close).getMessage());
     }
 }

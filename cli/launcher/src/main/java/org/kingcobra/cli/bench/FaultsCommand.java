@@ -127,7 +127,7 @@ final class FaultsCommand extends Subcommand {
                 loadPercent,
                 seed));
         List<Cost> costs = new ArrayList<>();
-        try (PacedLoad load = PacedLoad.start(shape, numbers, peak * loadPercent / 100)) {
+        try (PacedLoad load = new PacedLoad(shape, numbers, peak * loadPercent / 100)) {
             Uninterruptibles.sleepUninterruptibly(warmup.dividedBy(3));
             show(String.format(Locale.ROOT, "without a fault: longest pause %.0f ms", load.lapPauseMillis()));
             for (ProcessFault fault : ProcessFault.draw(seed, count, kinds, sigstopSeconds)) {
