@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.InterleavedRuns;
 import org.kingcobra.bench.measure.Pipeline;
+import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
@@ -34,7 +35,7 @@ public final class BenchRun {
     /** This is so long that a busy machine causes no leader change during a measurement. */
     private static final int LEADER_TIMEOUT_MILLIS = 60_000;
 
-    private final MeasurementScale scale;
+    private final WindowPlan pace;
     private final String engine;
     private final List<String> only;
     private final Consumer<List<String>> summary;
@@ -43,14 +44,14 @@ public final class BenchRun {
 
     /** The summary receives its three sentences as soon as they are known. */
     public BenchRun(
-            MeasurementScale scale,
+            WindowPlan pace,
             String engine,
             List<String> only,
             Consumer<String> progress,
             Consumer<List<String>> summary) {
         this.engine = engine;
         this.only = only;
-        this.scale = scale;
+        this.pace = pace;
         this.progress = progress;
         this.summary = summary;
     }
@@ -61,7 +62,8 @@ public final class BenchRun {
         try (Comparison comparison = new Comparison(this, settings)) {
             for (Section section : Section.values()) {
                 if (only.stream().map(Section::of).anyMatch(Optional.of(section)::equals)) {
-                    rows.addAll(section.run(this, comparison, server));
+                    rows.addAll(section.run(
+                            this, comparison, server, settings.payloadBytes().orElse(0)));
                 }
             }
         }
@@ -86,7 +88,7 @@ public final class BenchRun {
     List<BenchRow> contest(InterleavedRuns.MeasuredSystem... systems) {
         List<InterleavedRuns.MeasuredSystem> all = new ArrayList<>(List.of(systems));
         all.removeIf(system -> !wants(system.name()));
-        return new InterleavedRuns(all).run(scale.pace(), progress);
+        return new InterleavedRuns(all).run(pace, progress);
     }
 
     boolean wants(String row) {
@@ -97,14 +99,14 @@ public final class BenchRun {
         progress.accept(what);
     }
 
-    MeasurementScale scale() {
-        return scale;
+    WindowPlan pace() {
+        return pace;
     }
 
-    GroupOptions options(ClientOptions client) {
+    GroupOptions options() {
         return GroupOptions.DEFAULT
                 .withEngine(engine)
                 .withSettings(EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofMillis(LEADER_TIMEOUT_MILLIS)))
-                .withClient(client);
+                .withClient(CLIENT);
     }
 }

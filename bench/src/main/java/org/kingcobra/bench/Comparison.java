@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.kingcobra.bench.compare.BenchJvm;
+import org.kingcobra.bench.compare.BenchJvmMain;
 import org.kingcobra.bench.compare.ClassPaths;
 import org.kingcobra.bench.compare.GroupSpec;
 import org.kingcobra.bench.compare.GroupSpec.Kind;
@@ -42,7 +43,7 @@ public final class Comparison implements AutoCloseable {
      * @param notices receives notes for the user, even if no progress is shown
      */
     public record Settings(
-            Optional<String> other, List<String> serviceOptions, boolean hasCurves, Consumer<String> notices) {}
+            Optional<String> other, Optional<Integer> payloadBytes, boolean hasCurves, Consumer<String> notices) {}
 
     /** A system, in the order of the rows. The last is compared to the others. */
     private enum Rival {
@@ -235,7 +236,7 @@ public final class Comparison implements AutoCloseable {
     }
 
     private int longWindows() {
-        return Math.min(LONG_WINDOWS_MAX, benchRun.scale().pace().windows());
+        return Math.min(LONG_WINDOWS_MAX, benchRun.pace().windows());
     }
 
     private <T> List<T> builds(Function<Rival, T> each) {
@@ -245,13 +246,13 @@ public final class Comparison implements AutoCloseable {
     }
 
     private List<BenchRow> contest(String title, int clients, List<Candidate> candidates) {
-        return contest(title, clients, benchRun.scale().pace().windows(), candidates);
+        return contest(title, clients, benchRun.pace().windows(), candidates);
     }
 
     private List<BenchRow> contest(String title, int clients, int windows, List<Candidate> candidates) {
         List<Candidate> chosen =
                 candidates.stream().filter(each -> benchRun.wants(each.name())).toList();
-        WindowPlan pace = new WindowPlan(windows, benchRun.scale().pace().windowMillis(), 0);
+        WindowPlan pace = new WindowPlan(windows, benchRun.pace().windowMillis(), 0);
         List<MeasuredSystem> systems = new ArrayList<>();
         for (Candidate each : chosen) {
             BenchJvm jvm = jvm(each.rival());
@@ -277,7 +278,9 @@ public final class Comparison implements AutoCloseable {
     }
 
     private BenchJvm jvm(Rival rival) {
-        return jvms.computeIfAbsent(rival, key -> new BenchJvm(classPath(rival), settings.serviceOptions()));
+        List<String> arguments =
+                settings.payloadBytes().map(String::valueOf).stream().toList();
+        return jvms.computeIfAbsent(rival, key -> new BenchJvm(classPath(rival), BenchJvmMain.class, arguments));
     }
 
     private String classPath(Rival rival) {

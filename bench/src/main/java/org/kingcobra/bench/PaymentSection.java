@@ -29,7 +29,7 @@ final class PaymentSection {
         Identity mint = Identities.generate();
         try (ReplicaGroup group = Replicas.embedded(
                 BenchRun.REPLICAS,
-                benchRun.options(BenchRun.CLIENT),
+                benchRun.options(),
                 Ledger.mount(LedgerConfiguration.defaults(mint.id(), Long.MAX_VALUE)))) {
             Client bank = group.client(mint);
             List<Client> clients = Stream.generate(() -> group.client(Identities.generate()))

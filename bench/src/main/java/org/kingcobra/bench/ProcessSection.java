@@ -52,28 +52,26 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     /** Loopback TLS beside an embedded group. Without fsync, only the latency is measured. */
-    static List<BenchRow> tls(BenchRun benchRun, Class<?> server, Durability durability) {
-        ClientOptions options = BenchRun.CLIENT;
+    static List<BenchRow> tls(BenchRun benchRun, Class<?> server, Durability durability, int payloadBytes) {
+
         try (TemporaryFolder folder = TemporaryFolder.create();
                 ReplicaGroup embedded = Replicas.embedded(
                         BenchRun.REPLICAS,
-                        benchRun.options(options).withFolder(folder.path(), durability),
+                        benchRun.options().withFolder(folder.path(), durability),
                         EchoService.mount());
                 ProcessGroup processes = new ProcessGroup(server, ProcessSection.class, durability)) {
             benchRun.report("starting four processes");
             var unused = processes.startAll();
             List<BenchRow> rows = new ArrayList<>();
-            int payloadBytes = benchRun.scale().payloadBytes();
+
             List<MeasuredSystem> near = systems("embedded-", durability, payloadBytes, embedded::client);
             List<MeasuredSystem> far =
-                    systems("tls-", durability, payloadBytes, identity -> processes.client(identity, options));
+                    systems("tls-", durability, payloadBytes, identity -> processes.client(identity, BenchRun.CLIENT));
             for (int i = 0; i < near.size(); i++) {
                 benchRun.report("warming up the four processes");
                 var unusedWindow = far.get(i)
                         .load()
-                        .run(WARMUP_WINDOWS
-                                / near.size()
-                                * benchRun.scale().pace().windowNanos());
+                        .run(WARMUP_WINDOWS / near.size() * benchRun.pace().windowNanos());
                 rows.addAll(benchRun.contest(near.get(i), far.get(i)));
             }
             rows.forEach(row -> noteTargets(benchRun, row));

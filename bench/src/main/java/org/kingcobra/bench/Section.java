@@ -49,7 +49,7 @@ public enum Section {
         return acceptsService() || this == TLS || this == ASYNC;
     }
 
-    List<BenchRow> run(BenchRun benchRun, Comparison comparison, Class<?> server) {
+    List<BenchRow> run(BenchRun benchRun, Comparison comparison, Class<?> server, int payloadBytes) {
         return switch (this) {
             case SUMMARY -> comparison.summary();
             case PEERS -> comparison.peers();
@@ -58,8 +58,8 @@ public enum Section {
             case SLOW_LEADER -> comparison.slowLeaders();
             case SIZES -> comparison.sizes();
             case PAYMENTS -> PaymentSection.run(benchRun);
-            case TLS -> ProcessSection.tls(benchRun, server, Durability.DURABLE);
-            case ASYNC -> ProcessSection.tls(benchRun, server, Durability.ASYNC);
+            case TLS -> ProcessSection.tls(benchRun, server, Durability.DURABLE, payloadBytes);
+            case ASYNC -> ProcessSection.tls(benchRun, server, Durability.ASYNC, payloadBytes);
             case FUSE -> new FuseSection().run(benchRun);
         };
     }

@@ -29,16 +29,6 @@ public final class BenchJvm implements AutoCloseable {
     private final Thread onInterrupt = new Thread(this::end, "bench-cleanup");
     private boolean hasFailed;
 
-    /**
-     * Starts the JVM. It runs the harness of this build.
-     *
-     * @param classPath of the system
-     * @param serviceOptions the payload size of the echo service, or nothing
-     */
-    public BenchJvm(String classPath, List<String> serviceOptions) {
-        this(classPath, BenchJvmMain.class, serviceOptions);
-    }
-
     /** Starts another program of the harness, which calls {@link BenchJvmMain#serve}. */
     public BenchJvm(String classPath, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();

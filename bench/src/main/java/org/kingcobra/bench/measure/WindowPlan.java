@@ -23,11 +23,6 @@ public record WindowPlan(int windows, int windowMillis, int warmupMillis) {
         checkArgument(warmupMillis >= 0, "expected a warm-up of at least 0 ms, got %s", warmupMillis);
     }
 
-    /** Returns a copy in which each window and the warm-up have this length. */
-    public WindowPlan withWindows(int millis) {
-        return new WindowPlan(windows, millis, millis);
-    }
-
     public long windowNanos() {
         return TimeUnit.MILLISECONDS.toNanos(windowMillis);
     }

@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.BenchRun;
 import org.kingcobra.bench.Comparison;
-import org.kingcobra.bench.MeasurementScale;
 import org.kingcobra.bench.Section;
 import org.kingcobra.bench.compare.ClassPaths;
 import org.kingcobra.bench.compare.MeasuredService;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 import org.kingcobra.bench.measure.BenchRow;
+import org.kingcobra.bench.measure.WindowPlan;
 import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bench.report.Report;
 import org.kingcobra.bench.report.TextTable;
@@ -147,11 +147,8 @@ public final class BenchCommand extends Subcommand {
 
     private int measureLibrary() throws UsageException {
         checkOptions();
-        Comparison.Settings settings = new Comparison.Settings(
-                otherBuild(),
-                payloadBytes == null ? List.of() : List.of(payloadBytes.toString()),
-                html != null,
-                this::warn);
+        Comparison.Settings settings =
+                new Comparison.Settings(otherBuild(), Optional.ofNullable(payloadBytes), html != null, this::warn);
         Report report = measure(settings);
         out().append(json ? JsonReport.of(report) + "\n" : TextTable.of(report)).flush();
         if (html != null) {
@@ -225,21 +222,22 @@ public final class BenchCommand extends Subcommand {
     }
 
     private Report measure(Comparison.Settings settings) {
-        MeasurementScale defaults = (quick ? MeasurementScale.QUICK : MeasurementScale.FULL)
-                .withWindowMillis(windowMillis)
-                .withPayloadBytes(requireNonNullElse(payloadBytes, 0));
-        MeasurementScale scale = windows == null ? defaults : defaults.withWindowCount(windows);
+        WindowPlan defaults = quick ? WindowPlan.QUICK : WindowPlan.LONG;
+        WindowPlan pace = new WindowPlan(
+                requireNonNullElse(windows, defaults.windows()),
+                requireNonNullElse(windowMillis, defaults.windowMillis()),
+                requireNonNullElse(windowMillis, defaults.warmupMillis()));
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();
 
         ProgressPrinter progress = new ProgressPrinter(err());
-        BenchRun benchRun = new BenchRun(scale, engine, selection(), progress::at, sentences -> {
+        BenchRun benchRun = new BenchRun(pace, engine, selection(), progress::at, sentences -> {
             summary.addAll(sentences);
             if (!json && !sentences.isEmpty()) {
                 show(String.join("\n", sentences) + "\n");
             }
         });
         List<BenchRow> rows = benchRun.run(settings, KingCobra.class);
-        return new Report(machine, engine, scale.pace(), rows, benchRun.figures(), summary);
+        return new Report(machine, engine, pace, rows, benchRun.figures(), summary);
     }
 }
