@@ -44,10 +44,6 @@ final class KingCobraGroup implements MeasuredGroup {
 
         ReplicaMetrics metrics(int replica);
 
-        void crash(int replica);
-
-        void restart(int replica);
-
         void close();
     }
 
@@ -70,8 +66,11 @@ final class KingCobraGroup implements MeasuredGroup {
             case CLOSED -> closedLoop(clients);
             case ROTATION -> rotation(clients);
             case LEADER_CRASH -> {
+                if (!(hosting instanceof TlsGroup group)) {
+                    throw new IllegalArgumentException("expected a group with TLS for " + traffic);
+                }
                 ClosedLoop loop = closedLoop(clients);
-                yield nanos -> crashLeader(loop);
+                yield nanos -> crashLeader(group, loop);
             }
             case TYPED_TRANSFERS, TYPED_QUERIES, PAYMENTS ->
                 throw new IllegalArgumentException("expected the group of an application for " + traffic);
@@ -103,16 +102,16 @@ final class KingCobraGroup implements MeasuredGroup {
                 EngineSettings.DEFAULT.leaderTerm());
     }
 
-    private Window crashLeader(ClosedLoop loop) {
+    private static Window crashLeader(TlsGroup group, ClosedLoop loop) {
         CompletableFuture<Integer> crashed = CompletableFuture.supplyAsync(() -> {
             Uninterruptibles.sleepUninterruptibly(TIME_BEFORE_CRASH);
-            int leader = (int) hosting.metrics(1).level(ReplicaMetrics.Level.LEADER);
-            hosting.crash(leader);
+            int leader = (int) group.metrics(1).level(ReplicaMetrics.Level.LEADER);
+            group.crash(leader);
             Uninterruptibles.sleepUninterruptibly(TIME_BEFORE_CRASH);
             return leader;
         });
         Window window = loop.runUntil(crashed::isDone);
-        hosting.restart(crashed.join());
+        group.restart(crashed.join());
         return window;
     }
 
@@ -152,16 +151,6 @@ final class KingCobraGroup implements MeasuredGroup {
         @Override
         public ReplicaMetrics metrics(int replica) {
             return group.metrics(replica);
-        }
-
-        @Override
-        public void crash(int replica) {
-            group.crash(replica);
-        }
-
-        @Override
-        public void restart(int replica) {
-            group.restart(replica);
         }
 
         @Override

@@ -82,13 +82,11 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
         return servers.get(replica).metrics();
     }
 
-    @Override
-    public void crash(int replica) {
+    void crash(int replica) {
         servers.get(replica).crash();
     }
 
-    @Override
-    public void restart(int replica) {
+    void restart(int replica) {
         servers.set(replica, join(replica));
         awaitReady(servers.get(replica));
     }

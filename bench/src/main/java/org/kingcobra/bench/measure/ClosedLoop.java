@@ -2,21 +2,18 @@ package org.kingcobra.bench.measure;
 
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import org.HdrHistogram.AtomicHistogram;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** A load of clients that each wait for an answer before they send the next request. */
 public final class ClosedLoop implements Load {
-    /** Sends one request and waits for its answer. Throws {@link LoadFailedException} if none arrives. */
-    @FunctionalInterface
-    public interface Call {
-        void ask(int client);
-    }
 
     private final int clients;
-    private final Call call;
+    private final IntConsumer call;
 
-    public ClosedLoop(int clients, Call call) {
+    /** The call sends one request of a client and waits for its answer. It throws {@link LoadFailedException} if none arrives. */
+    public ClosedLoop(int clients, IntConsumer call) {
         this.clients = clients;
         this.call = call;
     }
@@ -36,7 +33,7 @@ public final class ClosedLoop implements Load {
             long now = System.nanoTime();
             do { // at least one request, even if the thread started late
                 long asked = now;
-                call.ask(client);
+                call.accept(client);
                 now = System.nanoTime();
                 latencies.recordValue(now - asked);
                 operations.increment();

@@ -32,19 +32,16 @@ public final class BareGroup {
     private static final int POLLS_MAX = 3_000;
 
     private final PeerThreads threads = new PeerThreads();
-    private final HostsConfig hosts;
-    private final PeerSettings settings;
+    private final HostsConfig hosts = freePorts();
+    private final PeerSettings settings = new PeerSettings(hosts);
     private int bundledClients;
 
-    private BareGroup(HostsConfig hosts) {
-        this.hosts = hosts;
-        this.settings = new PeerSettings(REPLICAS, hosts);
-    }
+    private BareGroup() {}
 
     /** Starts the replicas, each with a service that maps a command to its answer. Returns when they can order. */
     public static BareGroup start(Supplier<UnaryOperator<byte[]>> services) {
         QuietOutput.install();
-        BareGroup group = new BareGroup(freePorts());
+        BareGroup group = new BareGroup();
         group.bringUp(services);
         return group;
     }

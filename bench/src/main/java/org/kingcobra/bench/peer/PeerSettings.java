@@ -13,12 +13,11 @@ import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.FreshKeys;
 /** The artifact's default configuration, except for settings that would slow it down or leave files. */
 final class PeerSettings {
 
-    private final int replicas;
     private final HostsConfig hosts;
     private final OneKey keys = new OneKey();
 
-    PeerSettings(int replicas, HostsConfig hosts) {
-        this.replicas = replicas;
+    PeerSettings(HostsConfig hosts) {
+
         this.hosts = hosts;
     }
 
@@ -32,8 +31,8 @@ final class PeerSettings {
     private Properties properties() {
         Properties properties = new Properties(); // the artifact removes the entries that it reads
         properties.putAll(Map.of(
-                "system.servers.num", Integer.toString(replicas),
-                "system.servers.f", Integer.toString((replicas - 1) / 3),
+                "system.servers.num", Integer.toString(BareGroup.REPLICAS),
+                "system.servers.f", Integer.toString((BareGroup.REPLICAS - 1) / 3),
                 "system.bft", "true",
                 "system.shutdownhook", "false",
                 "system.numnettyworkers", "2",
