@@ -88,7 +88,7 @@ public final class FisherMarket {
     private static <T> T leastCost(Arithmetic<T> math, List<T> prices, Stream<Want> goods) {
         return goods.map(want -> math.over(prices.get(want.good()), math.of(want.utility())))
                 .reduce(math::min)
-                .orElse(math.zero);
+                .orElse(math.zero());
     }
 
     /** Starts a sparse market in which all budgets and supplies are 1 and all utilities are 0. */
@@ -170,8 +170,9 @@ public final class FisherMarket {
             int good = checkIndex("good", purchase.good(), goods());
             checkAmount("quantity", math.toDouble(purchase.quantity()));
             int place = Collections.binarySearch(Lists.transform(wants.get(buyer), Want::good), good);
-            T utility =
-                    place < 0 ? math.zero : math.of(wants.get(buyer).get(place).utility());
+            T utility = place < 0
+                    ? math.zero()
+                    : math.of(wants.get(buyer).get(place).utility());
             math.add(spent, buyer, math.times(purchase.quantity(), prices.get(good)));
             math.add(utilities, buyer, math.times(purchase.quantity(), utility));
             math.add(sold, good, purchase.quantity());

@@ -107,7 +107,7 @@ final class FisherSolver {
         }
         List<T> prices = IntStream.range(0, market.goods())
                 .mapToObj(good -> market.isSoldOut(good)
-                        ? math.zero
+                        ? math.zero()
                         : math.over(forest.money(pools.size() + good), supplies.get(good)))
                 .toList();
         List<Purchase<T>> allocation = new ArrayList<>();

@@ -92,7 +92,7 @@ final class SpendingForest<T> {
     /** The spending on an edge, without the rounding residue that ties leave. */
     T spending(int edge) {
         T scale = math.min(money(edges.get(edge).buyer()), money(edges.get(edge).good()));
-        return math.isLess(math.times(scale, math.tolerance), spending.get(edge)) ? spending.get(edge) : math.zero;
+        return math.isLess(math.times(scale, math.tolerance()), spending.get(edge)) ? spending.get(edge) : math.zero();
     }
 
     private boolean isBuyer(int node) {
@@ -113,7 +113,7 @@ final class SpendingForest<T> {
                 favourite[buyer] = edge;
             }
             if (support.get(edge)) {
-                math.add(degree, buyer, math.one);
+                math.add(degree, buyer, math.one());
             }
         }
         for (int edge : support.stream().toArray()) {
@@ -129,7 +129,7 @@ final class SpendingForest<T> {
 
     private int enteringEdge() {
         int best = NONE;
-        T bestRatio = math.minus(math.one, math.tolerance);
+        T bestRatio = math.minus(math.one(), math.tolerance());
         for (int seen = 0; seen < edges.size() && (best == NONE || seen < PRICING_BLOCK_EDGES); seen++) {
             Edge<T> edge = edges.get(pricingCursor);
             T worth = math.times(edge.utility(), level.get(edge.buyer()));
@@ -148,7 +148,7 @@ final class SpendingForest<T> {
         parent[good] = NONE;
         traverse(buyer);
         if (parent[good] == NONE) {
-            link(entering, math.zero);
+            link(entering, math.zero());
             return;
         }
         T shift = spending.get(parentEdge[good]);
@@ -157,7 +157,7 @@ final class SpendingForest<T> {
         }
         for (int node = good; node != buyer; node = parent[node]) {
             int edge = parentEdge[node];
-            math.add(spending, edge, isBuyer(node) ? shift : math.minus(math.zero, shift));
+            math.add(spending, edge, isBuyer(node) ? shift : math.minus(math.zero(), shift));
             if (!math.isPositive(spending.get(edge))) {
                 cut(edge);
             }
@@ -178,19 +178,19 @@ final class SpendingForest<T> {
         }
         traverse(root);
         int blocking = NONE;
-        T overshoot = math.zero;
+        T overshoot = math.zero();
         for (int i = treeSize - 1; i > 0; i--) {
             int node = order[i];
             target.set(parent[node], math.minus(target.get(parent[node]), target.get(node)));
             if (!math.isPositive(target.get(node))) {
-                T ratio = math.over(math.minus(math.zero, target.get(node)), spending.get(parentEdge[node]));
+                T ratio = math.over(math.minus(math.zero(), target.get(node)), spending.get(parentEdge[node]));
                 if (math.isLess(overshoot, ratio)) {
                     overshoot = ratio;
                     blocking = node;
                 }
             }
         }
-        T weights = math.plus(math.one, overshoot);
+        T weights = math.plus(math.one(), overshoot);
         for (int i = 1; i < treeSize; i++) {
             int node = order[i];
             int edge = parentEdge[node];
@@ -208,9 +208,9 @@ final class SpendingForest<T> {
 
     /** Sets prices that make each buyer indifferent among their edges and that add up to the tree's budgets. */
     private void setLevels() {
-        T budgetSum = math.zero;
-        T priceSum = math.zero;
-        level.set(order[0], math.one);
+        T budgetSum = math.zero();
+        T priceSum = math.zero();
+        level.set(order[0], math.one());
         for (int i = 0; i < treeSize; i++) {
             int node = order[i];
             if (i > 0) {
@@ -262,7 +262,7 @@ final class SpendingForest<T> {
 
     private void cut(int edge) {
         support.clear(edge);
-        spending.set(edge, math.zero);
+        spending.set(edge, math.zero());
         for (int arc = 2 * edge; arc <= 2 * edge + 1; arc++) {
             int node = arcHead[arc ^ 1];
             unbalanced.set(node);
