@@ -288,11 +288,9 @@ public final class StandardServices {
 
     private static <T> T setting(Map<String, String> settings, String name, Function<String, T> parser)
             throws UsageException {
-        try {
-            return parser.apply(requireNonNull(settings.get(name)));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(SafeText.line("the service setting " + name + " is malformed: " + e.getMessage()));
-        }
+        return UsageException.checked(
+                "the service setting " + name + " is malformed: ",
+                () -> parser.apply(requireNonNull(settings.get(name))));
     }
 
     private static List<ClientId> keys(String text) {

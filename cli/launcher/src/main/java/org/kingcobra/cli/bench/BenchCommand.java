@@ -147,22 +147,16 @@ public final class BenchCommand extends Subcommand {
 
     private int measureLibrary() throws UsageException {
         checkOptions();
+        Optional<String> otherBuild = UsageException.checked(
+                "invalid --against: ", () -> Optional.ofNullable(against).map(ClassPaths::other));
         Comparison.Settings settings =
-                new Comparison.Settings(otherBuild(), Optional.ofNullable(payloadBytes), html != null, this::warn);
+                new Comparison.Settings(otherBuild, Optional.ofNullable(payloadBytes), html != null, this::warn);
         Report report = measure(settings);
         out().append(json ? JsonReport.of(report) + "\n" : TextTable.of(report)).flush();
         if (html != null) {
             OutputFile.write(html, BenchPage.of(report));
         }
         return ExitCode.OK;
-    }
-
-    private Optional<String> otherBuild() throws UsageException {
-        try {
-            return Optional.ofNullable(against).map(ClassPaths::other);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("invalid --against: " + e.getMessage());
-        }
     }
 
     /** The parts and rows to measure. */

@@ -11,7 +11,8 @@ final class ReplayString {
     private ReplayString() {}
 
     static Scenario parse(String text) throws UsageException {
-        Scenario scenario = scenario(text);
+        Scenario scenario =
+                UsageException.checked(SafeText.of(text) + " is not a replay string: ", () -> Scenario.parse(text));
         if (!Schedules.WORKLOADS.contains(scenario.workload())) {
             throw new UsageException(SafeText.of(text) + " belongs to a test, as its workload is none of "
                     + Schedules.WORKLOADS + ": replay it there, with @SimTest(replay = \"...\")");
@@ -22,15 +23,6 @@ final class ReplayString {
             return scenario;
         } catch (IllegalArgumentException e) {
             throw new UsageException("cannot replay " + SafeText.of(text) + ": " + e.getMessage());
-        }
-    }
-
-    private static Scenario scenario(String text) throws UsageException {
-        try {
-            return Scenario.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(
-                    SafeText.of(text) + " is not a replay string: " + SafeText.line(String.valueOf(e.getMessage())));
         }
     }
 }

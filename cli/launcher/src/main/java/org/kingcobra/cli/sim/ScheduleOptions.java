@@ -81,27 +81,16 @@ final class ScheduleOptions {
                     "invalid --standbys: expected 0 to " + STANDBYS_MAX + ", and none with --reconfigure");
         }
         int most = GroupSize.MAX_REPLICAS - spareReplicas - standbys;
-        if (replicas < REPLICAS_MIN || replicas > most) {
-            throw new UsageException(
-                    "invalid --replicas: expected " + REPLICAS_MIN + " to " + most + ", got " + replicas);
-        }
+        UsageException.checkRange("--replicas", replicas, REPLICAS_MIN, most, "");
         Set<FaultKind> kinds = faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
         Schedules schedules =
-                new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys, geography());
+                new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys, geography);
+        var unused = UsageException.checked("invalid --geography: ", () -> Geography.of(geography, seed, replicas));
         try {
             schedules.workload().ifPresent(name -> StandaloneWorkload.checkSupports(name, schedules.options()));
             return schedules;
         } catch (IllegalArgumentException e) {
             throw new UsageException("invalid options: " + e.getMessage());
-        }
-    }
-
-    private String geography() throws UsageException {
-        try {
-            var unused = Geography.of(geography, seed, replicas);
-            return geography;
-        } catch (IllegalArgumentException e) {
-            throw new UsageException("invalid --geography: " + e.getMessage());
         }
     }
 
@@ -118,9 +107,7 @@ final class ScheduleOptions {
     }
 
     static int threads(int value) throws UsageException {
-        if (value < 1 || value > THREADS_MAX) {
-            throw new UsageException("invalid --threads: expected 1 to " + THREADS_MAX + ", got " + value);
-        }
+        UsageException.checkRange("--threads", value, 1, THREADS_MAX, "");
         return value;
     }
 

@@ -89,9 +89,7 @@ final class ConnectionOptions {
     /** Waits for the group. The listener is called after each timeout, and ends the wait by throwing. */
     int connected(Set<Verb> allowed, Consumer<NotSentException> onTimeout, Work work)
             throws UsageException, IOException {
-        if (timeoutSeconds < 1 || timeoutSeconds > 86_400) {
-            throw new UsageException("invalid --timeout: expected 1 to 86400 seconds, got " + timeoutSeconds);
-        }
+        UsageException.checkRange("--timeout", timeoutSeconds, 1, 86_400, " seconds");
         GroupConfig config = config();
         Identity identity = signer == null ? Identities.generate() : identity(config, signer);
         ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(timeoutSeconds));

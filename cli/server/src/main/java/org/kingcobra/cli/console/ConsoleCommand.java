@@ -71,12 +71,8 @@ public final class ConsoleCommand extends Subcommand {
     /** Serves until the process ends, or the thread is interrupted. The group need not run yet. */
     @Override
     public Integer call() throws UsageException {
-        if (port < 0 || port > PORT_MAX) {
-            throw new UsageException("invalid --port: expected 0 to " + PORT_MAX + ", got " + port);
-        } else if (timeoutSeconds < 1 || timeoutSeconds > TIMEOUT_SECONDS_MAX) {
-            throw new UsageException(
-                    "invalid --timeout: expected 1 to " + TIMEOUT_SECONDS_MAX + " seconds, got " + timeoutSeconds);
-        }
+        UsageException.checkRange("--port", port, 0, PORT_MAX, "");
+        UsageException.checkRange("--timeout", timeoutSeconds, 1, TIMEOUT_SECONDS_MAX, " seconds");
         GroupConfig config = group.load();
         Set<ClientId> seedKeys = seedKeys(config);
         ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(timeoutSeconds));

@@ -61,9 +61,7 @@ public final class ConvictionsCommand extends Subcommand {
 
     @Override
     public Integer call() throws UsageException {
-        if (timeoutSeconds < 1 || timeoutSeconds > 86_400) {
-            throw new UsageException("invalid --timeout: expected 1 to 86400 seconds, got " + timeoutSeconds);
-        }
+        UsageException.checkRange("--timeout", timeoutSeconds, 1, 86_400, " seconds");
         GroupConfig config = group.load();
         try (Client client =
                 ReaderOptions.connect(config, reader.identity(config), Duration.ofSeconds(timeoutSeconds))) {

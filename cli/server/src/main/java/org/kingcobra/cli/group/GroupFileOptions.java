@@ -4,8 +4,6 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Option;
 
@@ -35,10 +33,6 @@ public final class GroupFileOptions {
 
     /** Reports a bad option or file as a usage error. */
     public static <T> T checked(Supplier<T> action) throws UsageException {
-        try {
-            return action.get();
-        } catch (IllegalArgumentException | GroupStartException e) {
-            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
-        }
+        return UsageException.checked("", action);
     }
 }

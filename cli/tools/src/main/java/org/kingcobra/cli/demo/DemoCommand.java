@@ -157,17 +157,12 @@ public final class DemoCommand extends Subcommand {
         int size = Objects.requireNonNullElse(members, DEFAULT_MEMBERS);
         double share = Objects.requireNonNullElse(corrupt, DEFAULT_CORRUPT);
         int length = Objects.requireNonNullElse(rounds, DEFAULT_ROUNDS);
-        expect(
-                size >= Population.MEMBERS_MIN && size <= Population.MEMBERS_MAX,
-                "invalid --members: expected " + Population.MEMBERS_MIN + " to " + Population.MEMBERS_MAX + ", got "
-                        + size);
+        UsageException.checkRange("--members", size, Population.MEMBERS_MIN, Population.MEMBERS_MAX, "");
         long permille = Math.round(1_000 * share);
         expect(
                 share >= 0 && permille <= Population.CORRUPT_PERMILLE_MAX,
                 "invalid --corrupt: expected 0 to 0.333, because fusion tolerates less than a third; got " + share);
-        expect(
-                length >= 1 && length <= ROUNDS_MAX,
-                "invalid --rounds: expected 1 to " + ROUNDS_MAX + ", got " + length);
+        UsageException.checkRange("--rounds", length, 1, ROUNDS_MAX, "");
         return Population.atScale(seed, size, (int) permille, length);
     }
 

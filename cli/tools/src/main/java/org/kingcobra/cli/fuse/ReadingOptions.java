@@ -97,7 +97,11 @@ public final class ReadingOptions {
 
     ReadingsFile.Wanted wanted() throws UsageException {
         return new ReadingsFile.Wanted(
-                new ReadingColumns.Names(roundColumn, timeColumn, sensorColumn, valueColumns), halfWidth(), missing);
+                new ReadingColumns.Names(roundColumn, timeColumn, sensorColumn, valueColumns),
+                UsageException.checked(
+                        "invalid --half-width: ",
+                        () -> Optional.ofNullable(halfWidth).map(HalfWidth::parse)),
+                missing);
     }
 
     /** Whether none of them is given. */
@@ -112,14 +116,6 @@ public final class ReadingOptions {
                 && valueColumns.isEmpty()
                 && missing.isEmpty()
                 && table.areDefault();
-    }
-
-    private Optional<HalfWidth> halfWidth() throws UsageException {
-        try {
-            return Optional.ofNullable(halfWidth).map(HalfWidth::parse);
-        } catch (IllegalArgumentException invalid) {
-            throw new UsageException("invalid --half-width: " + SafeText.line(String.valueOf(invalid.getMessage())));
-        }
     }
 
     RoundReader.Rules rules() throws UsageException {

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.time.CausalGraph;
 import org.kingcobra.bft.time.EventNetText;
 import org.kingcobra.bft.time.EventStamp;
@@ -135,17 +134,10 @@ public final class EventNetCommand extends Subcommand {
     }
 
     private void compare(CausalGraph graph, Table comparisons) throws UsageException {
-        try {
-            for (List<String> pair : Lists.partition(compared, 2)) {
-                comparisons.add(
-                        pair.get(0),
-                        graph.stamp(pair.get(0))
-                                .relationTo(graph.stamp(pair.get(1)))
-                                .name(),
-                        pair.get(1));
-            }
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(SafeText.line("--compare: " + e.getMessage()));
+        for (List<String> pair : Lists.partition(compared, 2)) {
+            var relation = UsageException.checked(
+                    "--compare: ", () -> graph.stamp(pair.get(0)).relationTo(graph.stamp(pair.get(1))));
+            comparisons.add(pair.get(0), relation.name(), pair.get(1));
         }
     }
 

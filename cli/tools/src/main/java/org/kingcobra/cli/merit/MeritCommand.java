@@ -20,7 +20,6 @@ import org.kingcobra.advice.Merit.Score;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -30,6 +29,7 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.GroupFileOptions;
 import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
 import org.kingcobra.cli.table.TimeText;
@@ -156,12 +156,7 @@ public final class MeritCommand extends Subcommand {
 
     /** Keys go by their names in the configuration, or else by their 64 hexadecimal digits. */
     private static List<Citation<String>> citationsOf(Path file) throws UsageException {
-        GroupConfig group;
-        try {
-            group = GroupConfig.load(file);
-        } catch (GroupStartException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        GroupConfig group = GroupFileOptions.checked(() -> GroupConfig.load(file));
         Map<ClientId, String> names = new TreeMap<>();
         group.keys().names().forEach((name, key) -> names.putIfAbsent(key, name));
         try (Client client =
