@@ -21,12 +21,12 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 
@@ -88,7 +88,7 @@ final class TextGroup implements AutoCloseable {
     }
 
     String run(String name, String command) {
-        return as(name).execute(command, Optional.empty(), 0).toString();
+        return as(name).execute(command, Optional.empty()).toString();
     }
 
     /** The value at the replica that is furthest ahead. */

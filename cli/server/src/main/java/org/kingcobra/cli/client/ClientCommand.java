@@ -2,7 +2,6 @@ package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.IOException;
@@ -118,16 +117,16 @@ public final class ClientCommand extends Subcommand {
         }
         connection.preferOwnKey(/* readsPrivateData= */ false);
         if (words.get(0).equals("renew")) {
-            return connection.connected(Set.of(), client -> renew(client.client()));
+            return connected(client -> renew(client.client()));
         }
         if (words.get(0).equals("watch") || words.equals(List.of("schema"))) {
-            return connection.connected(Set.of(), this::watchOrPrintSchema);
+            return connected(this::watchOrPrintSchema);
         }
         if (words.get(0).equals("await") || words.get(0).equals("sell")) {
             if (connection.signer == null) {
                 throw new UsageException("no signing key was specified for " + words.get(0) + ": add --as NAME");
             }
-            return connection.connected(Set.of(), this::awaitOrSell);
+            return connected(this::awaitOrSell);
         }
         // Without a key, the group's own schema decides whether the request is a query.
         String first =
@@ -145,8 +144,21 @@ public final class ClientCommand extends Subcommand {
                 warn("partial view: this key sees only the cases that concern it or its clients");
             }
             return file == null
-                    ? print(verb, client.execute(line, Optional.ofNullable(id), 0))
+                    ? print(verb, client.execute(line, Optional.ofNullable(id)))
                     : printAndSave(verb, client.executeWithReceipt(line, Optional.ofNullable(id)), file);
+        });
+    }
+
+    /** Runs a command that is not a {@link Verb}, and reports its wrong arguments and its refusal as for a verb. */
+    private int connected(ConnectionOptions.Work work) throws UsageException, IOException {
+        return connection.connected(Set.of(), client -> {
+            try {
+                return work.run(client);
+            } catch (IllegalArgumentException e) {
+                throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+            } catch (Interpreter.RefusedException e) {
+                return print(Verb.DESCRIBE, new TextReply(TextReply.Kind.REFUSED, String.valueOf(e.getMessage())));
+            }
         });
     }
 
@@ -179,8 +191,6 @@ public final class ClientCommand extends Subcommand {
                 OutputFile.write(Path.of(words.get(2)), renewed.get().toByteArray());
                 return ExitCode.OK;
             }
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -189,44 +199,28 @@ public final class ClientCommand extends Subcommand {
         return ExitCode.UNPROVEN;
     }
 
-    private int watchOrPrintSchema(TextClient client) throws UsageException {
-        try {
-            if (words.get(0).equals("watch")) {
-                checkArgument(
-                        words.size() == 2 || words.size() == 3, "wrong arguments: expected watch EVENT [SUBJECT]");
-                checkArgument(count >= 1, "invalid --count: expected at least 1");
-                watch(client.typed(), words.get(1), words.size() == 3 ? words.get(2) : "");
-            } else {
-                out().print(client.typed().protoFile());
-            }
-            return ExitCode.OK;
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
-        } catch (Interpreter.RefusedException e) {
-            return print(Verb.DESCRIBE, new TextReply(TextReply.Kind.REFUSED, String.valueOf(e.getMessage())));
+    private int watchOrPrintSchema(TextClient client) {
+        if (words.get(0).equals("watch")) {
+            checkArgument(words.size() == 2 || words.size() == 3, "wrong arguments: expected watch EVENT [SUBJECT]");
+            checkArgument(count >= 1, "invalid --count: expected at least 1");
+            watch(client.interpreter().typed(), words.get(1), words.size() == 3 ? words.get(2) : "");
+        } else {
+            out().print(client.interpreter().typed().protoFile());
         }
+        return ExitCode.OK;
     }
 
     private int awaitOrSell(TextClient client) throws UsageException {
         List<String> arguments = words.subList(1, words.size());
-        try {
-            if (words.get(0).equals("sell")) {
-                return sell(client.client(), arguments);
-            }
-            checkArgument(arguments.size() == 1, "wrong arguments: expected await CASE");
-            long number = CourtVerbs.caseNumber(arguments);
-            client.court()
-                    .openCase(number)
-                    .ifPresent(row -> err().println("kingcobra: waiting for the verdict of " + row));
-            Verdict verdict = Interpreter.value(client.court().litigant().untilVerdict(number));
-            return print(
-                    Verb.VERDICTS,
-                    new TextReply(TextReply.Kind.OK, client.court().row(verdict)));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
-        } catch (Interpreter.RefusedException e) {
-            return print(Verb.VERDICTS, new TextReply(TextReply.Kind.REFUSED, String.valueOf(e.getMessage())));
+        if (words.get(0).equals("sell")) {
+            return sell(client.client(), arguments);
         }
+        checkArgument(arguments.size() == 1, "wrong arguments: expected await CASE");
+        long number = CourtVerbs.caseNumber(arguments);
+        CourtVerbs court = client.interpreter().court();
+        court.openCase(number).ifPresent(row -> err().println("kingcobra: waiting for the verdict of " + row));
+        Verdict verdict = Interpreter.value(court.litigant().untilVerdict(number));
+        return print(Verb.VERDICTS, new TextReply(TextReply.Kind.OK, court.row(verdict)));
     }
 
     /** Answers each order with a program's output, and contests each dispute. */
@@ -380,14 +374,12 @@ public final class ClientCommand extends Subcommand {
         @Override
         public CommandSpec transform(CommandSpec command) {
             Stream<String> key = Stream.of(
-                    Strings.padEnd("  sell TYPE PRICE SECONDS PROG...", 35, ' ')
-                            + "run a program for each order, and contest disputes",
-                    Strings.padEnd("  await CASE", 35, ' ') + "take part in a case, appeal if lost, print the verdict",
-                    Strings.padEnd("  watch EVENT [SUBJECT]", 35, ' ') + "print a typed service's events as JSON",
-                    Strings.padEnd("  renew RECEIPT NEW", 35, ' ') + "have an old receipt signed with the current keys",
-                    Strings.padEnd("  schema", 35, ' ') + "print the typed services' .proto file",
-                    Strings.padEnd("  key NAME [PARTY]", 35, ' ')
-                            + "create or print a key, with its consent to a party");
+                    Verb.help("sell TYPE PRICE SECONDS PROG...", "run a program for each order, and contest disputes"),
+                    Verb.help("await CASE", "take part in a case, appeal if lost, print the verdict"),
+                    Verb.help("watch EVENT [SUBJECT]", "print a typed service's events as JSON"),
+                    Verb.help("renew RECEIPT NEW", "have an old receipt signed with the current keys"),
+                    Verb.help("schema", "print the typed services' .proto file"),
+                    Verb.help("key NAME [PARTY]", "create or print a key, with its consent to a party"));
             command.usageMessage()
                     .footer(Stream.concat(Arrays.stream(Verb.values()).map(Verb::help), key)
                             .toArray(String[]::new));

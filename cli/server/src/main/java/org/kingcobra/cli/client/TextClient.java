@@ -68,12 +68,8 @@ final class TextClient {
         return client;
     }
 
-    AddressBook names() {
-        return names;
-    }
-
-    CourtVerbs court() {
-        return interpreter.court();
+    Interpreter interpreter() {
+        return interpreter;
     }
 
     /** A command's answer, and the receipts that were gathered for it. */
@@ -83,11 +79,7 @@ final class TextClient {
     Recorded executeWithReceipt(String command, Optional<String> id) {
         Verb verb = Verb.of(command);
         ReceiptRecorder recorder = new ReceiptRecorder(client, verb.isQuery() || verb == Verb.CALL);
-        return new Recorded(new TextClient(recorder, identity, names, allowed).execute(command, id, 0), recorder);
-    }
-
-    TypedVerbs typed() {
-        return interpreter.typed();
+        return new Recorded(new TextClient(recorder, identity, names, allowed).execute(command, id), recorder);
     }
 
     /** A line of the protocol that answers another one. */
@@ -113,8 +105,8 @@ final class TextClient {
     }
 
     /** Executes a command, at most once if it has an id. A query ignores its id. */
-    TextReply execute(String command, Optional<String> id, long firstSentMicros) {
-        return execute(command, id, firstSentMicros, /* isForOthers= */ false);
+    TextReply execute(String command, Optional<String> id) {
+        return execute(command, id, 0, /* isForOthers= */ false);
     }
 
     private TextReply execute(String command, Optional<String> id, long firstSentMicros, boolean isForOthers) {
@@ -160,7 +152,11 @@ final class TextClient {
         return cause;
     }
 
-    private record RequestId(String text, long firstSentMicros) {}
+    private record RequestId(String text, long firstSentMicros) {
+        ExecuteOnce attempt(Interpreter.Plan plan, String note) {
+            return new ExecuteOnce(text, plan.service(), plan.payload(), note, firstSentMicros);
+        }
+    }
 
     private TextReply run(Verb verb, List<String> arguments, Optional<RequestId> id) {
         Interpreter.Plan plan;
@@ -182,22 +178,11 @@ final class TextClient {
             return describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
         } else if (verb == Verb.SEND || verb == Verb.REQUEST || verb == Verb.REQUEST_FROM || verb == Verb.DISPUTE) {
             // Without a note this is the command that Java and HTTP send, so any of them can repeat it.
-            ExecuteOnce attempt = new ExecuteOnce(
-                    id.get().text(),
-                    plan.service(),
-                    plan.payload(),
-                    "",
-                    id.get().firstSentMicros());
+            ExecuteOnce attempt = id.get().attempt(plan, "");
             return describe(verb, plan.text(), new Attempted(attempt, RequestIds.execute(client, attempt)));
         } else {
             String intent = intentOf(verb, arguments);
-            ExecuteOnce attempt = new ExecuteOnce(
-                    id.get().text(),
-                    plan.service(),
-                    plan.payload(),
-                    intent + plan.text(),
-                    id.get().firstSentMicros());
-            Attempted ran = RequestIds.executeOrRepeat(client, attempt, intent);
+            Attempted ran = RequestIds.executeOrRepeat(client, id.get().attempt(plan, intent + plan.text()), intent);
 
             return describe(verb, ran.command().note().substring(intent.length()), ran);
         }

@@ -86,7 +86,11 @@ enum Verb {
     }
 
     String help() {
-        return "  " + Strings.padEnd(word() + " " + arguments + " ", 33, ' ') + purpose;
+        return help(word() + " " + arguments, purpose);
+    }
+
+    static String help(String usage, String purpose) {
+        return "  " + Strings.padEnd(usage + " ", 33, ' ') + purpose;
     }
 
     boolean isQuery() {

@@ -172,7 +172,7 @@ class GatewayIT {
             group.run("authority", "enrol bob");
             group.run("bob", "define 1 translation");
             // An offer holds its envelope's digest. Only the route of a client's first envelope is free of timing.
-            group.asAnotherProcess("bob").execute("offer 1 french 5 60", Optional.empty(), 0);
+            group.asAnotherProcess("bob").execute("offer 1 french 5 60", Optional.empty());
             List<String> replies = way.run(group.as("gateway"));
             Map<String, Digest> roots = new TreeMap<>(group.status().stateRoots());
             assertNotNull(roots.remove("host")); // It remembers those batches.
@@ -195,7 +195,7 @@ class GatewayIT {
     void directCallLineProtocolAndQueueLeaveEqualStateRoots() throws Exception {
         End direct = endOf(client -> SCRIPT.stream()
                 .map(line -> line.split("[: ]", 3))
-                .map(parts -> "REPLY:" + parts[1] + " " + client.execute(parts[2], Optional.of(parts[1]), 0))
+                .map(parts -> "REPLY:" + parts[1] + " " + client.execute(parts[2], Optional.of(parts[1])))
                 .toList());
         assertEquals("REPLY:9 OK 65", direct.replies().get(9));
         assertEquals(7, direct.roots().size());

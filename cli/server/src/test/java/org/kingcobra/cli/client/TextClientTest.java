@@ -46,7 +46,7 @@ class TextClientTest {
                         Pattern.compile("(\\w+)(?:#(\\w+))? (.*) => (.*)").matcher(line.replace("$R", request));
                 assertTrue(parts.matches(), line);
                 String reply = group.as(parts.group(1))
-                        .execute(parts.group(3), Optional.ofNullable(parts.group(2)), 0)
+                        .execute(parts.group(3), Optional.ofNullable(parts.group(2)))
                         .toString();
                 assertLinesMatch(List.of(parts.group(4)), List.of(reply), line);
                 request = reply.startsWith("OK request=") ? reply.replaceAll("OK request=| .*", "") : request;
@@ -58,23 +58,23 @@ class TextClientTest {
     void aPaymentMakesChangeAndJavaRepeatsItUnderTheSameId() throws UsageException {
         try (TextGroup group = new TextGroup()) {
             TextClient alice = group.as("alice");
-            var unused = group.as("authority").execute("mint 100 alice 100", Optional.empty(), 0);
+            var unused = group.as("authority").execute("mint 100 alice 100", Optional.empty());
             assertEquals(
                     "OK sent=30 to=bob payment=2",
-                    alice.execute("send 30 bob invoice 17", Optional.of("i"), 0).toString());
+                    alice.execute("send 30 bob invoice 17", Optional.of("i")).toString());
             assertEquals(
                     2,
                     RequestIds.submit(
                                     alice.client(),
                                     "i",
-                                    new Money.Pay(alice.names().key("bob"), 30, "invoice 17"))
+                                    new Money.Pay(group.as("bob").client().id(), 30, "invoice 17"))
                             .join()
                             .orThrow()
                             .number());
             assertLinesMatch(
                     List.of(
                             "OK line=2 payment=2 time=.* from=alice to=bob amount=30 balance=70 reference=\"invoice 17\"; lines=2 balance=70"),
-                    List.of(alice.execute("statement 1", Optional.empty(), 0).toString()));
+                    List.of(alice.execute("statement 1", Optional.empty()).toString()));
         }
     }
 
@@ -109,7 +109,7 @@ class TextClientTest {
                         "OK truncated=.*")
                 .forEach((command, reply) -> assertLinesMatch(
                         List.of(reply),
-                        List.of(client.execute(command, Optional.empty(), 0).toString()),
+                        List.of(client.execute(command, Optional.empty()).toString()),
                         command));
     }
 
@@ -250,7 +250,7 @@ class TextClientTest {
             List<CompletableFuture<List<String>>> processes = Stream.generate(() -> group.asAnotherProcess("alice"))
                     .limit(2)
                     .map(process -> CompletableFuture.supplyAsync(
-                            () -> Stream.generate(() -> process.execute("send 1 bob", Optional.empty(), 0)
+                            () -> Stream.generate(() -> process.execute("send 1 bob", Optional.empty())
                                             .toString())
                                     .limit(6)
                                     .toList(),
@@ -330,8 +330,7 @@ class TextClientTest {
             TextClient alice = group.as("alice");
             IntStream.range(0, 8)
                     .mapToObj(i -> CompletableFuture.supplyAsync(
-                            () -> alice.execute("send 1 bob", Optional.of("i" + i), 0),
-                            task -> new Thread(task).start()))
+                            () -> alice.execute("send 1 bob", Optional.of("i" + i)), task -> new Thread(task).start()))
                     .toList()
                     .forEach(CompletableFuture::join);
             assertEquals("OK 8", group.run("bob", "balance"));

@@ -95,7 +95,7 @@ class TypedVerbsTest {
                 .lines()
                 .forEach(line -> assertLinesMatch(
                         List.of(line.substring(line.indexOf(" => ") + 4)),
-                        List.of(alice.execute(line.substring(0, line.indexOf(" => ")), Optional.empty(), 0)
+                        List.of(alice.execute(line.substring(0, line.indexOf(" => ")), Optional.empty())
                                 .toString()),
                         line));
     }
@@ -121,7 +121,7 @@ class TypedVerbsTest {
                 call zoo.Feed {"kilos":0} => REFUSED MALFORMED_COMMAND .*Feed rejects its fields: the animals are hungry
                 call zoo.Echo {"animal":{"Bird":"KIWI"},"nap":"1s","fee":-1} => REFUSED .*: a fee is not negative
                 """);
-        String withId = alice.execute("call zoo.Feed {\"kilos\":0}", Optional.of("lunch"), 0)
+        String withId = alice.execute("call zoo.Feed {\"kilos\":0}", Optional.of("lunch"))
                 .toString();
         assertTrue(withId.endsWith("the animals are hungry"), withId);
     }
@@ -165,7 +165,7 @@ class TypedVerbsTest {
         for (int i = 0; i < 2; i++) {
             assertEquals(
                     "OK {\"free\":\"5\",\"held\":\"0\"}",
-                    alice.execute("call Restock {\"sku\":\"tea\",\"amount\":5}", Optional.of("a"), 0)
+                    alice.execute("call Restock {\"sku\":\"tea\",\"amount\":5}", Optional.of("a"))
                             .toString());
         }
     }
@@ -178,8 +178,10 @@ class TypedVerbsTest {
                 """);
         group.advance(Duration.ofSeconds(1));
         List<String> lines = new ArrayList<>();
-        try (var follower = alice.typed().follower("Expired", "")) {
-            follower.next().events().forEach(event -> lines.add(alice.typed().event("Expired", event.value())));
+        try (var follower = alice.interpreter().typed().follower("Expired", "")) {
+            follower.next()
+                    .events()
+                    .forEach(event -> lines.add(alice.interpreter().typed().event("Expired", event.value())));
         }
         assertEquals(
                 List.of("{\"hold\":{\"id\":\"1\",\"owner\":\"" + ALICE.toHex()
