@@ -47,8 +47,11 @@ final class ConsoleServer implements AutoCloseable {
     /** The port 0 takes a free one. */
     ConsoleServer(int port, ConsoleFeed feed) throws UsageException {
         this.feed = feed;
-        this.port =
-                new HttpPort(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port), WORKERS, this::handle);
+        this.port = new HttpPort(
+                new InetSocketAddress(InetAddresses.forString("127.0.0.1"), port),
+                WORKERS,
+                this::handle,
+                request -> false);
     }
 
     String url() {

@@ -42,17 +42,8 @@ public final class GatewayMonitor implements AutoCloseable {
                         .build());
         new JvmMemoryMetrics().bindTo(meters);
         new FileDescriptorMetrics().bindTo(meters);
-        port = new HttpPort(address, THREADS, new HttpPort.Responder() {
-            @Override
-            public FullHttpResponse respond(HttpRequest request) {
-                return answer(new QueryStringDecoder(request.uri()).rawPath());
-            }
-
-            @Override
-            public boolean isQuick(HttpRequest request) {
-                return request.uri().startsWith("/livez");
-            }
-        });
+        port = new HttpPort(
+                address, THREADS, this::answer, request -> request.uri().startsWith("/livez"));
     }
 
     /** Its observations appear as metrics. */
@@ -66,7 +57,8 @@ public final class GatewayMonitor implements AutoCloseable {
         health = Optional.of(new GatewayHealth(client));
     }
 
-    private FullHttpResponse answer(String path) {
+    private FullHttpResponse answer(HttpRequest request) {
+        String path = new QueryStringDecoder(request.uri()).rawPath();
         return switch (path) {
             case "/livez" -> HttpPort.text(HttpResponseStatus.OK, "live\n");
             case "/readyz" ->

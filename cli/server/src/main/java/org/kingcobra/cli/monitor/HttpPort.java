@@ -37,6 +37,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.kingcobra.cli.UsageException;
 
 /**
@@ -52,17 +54,6 @@ public final class HttpPort implements AutoCloseable {
     private static final int CONNECTION_SECONDS_MAX = 30;
     private static final System.Logger LOG = System.getLogger(HttpPort.class.getName());
 
-    /** Answers the requests of a port. */
-    public interface Responder {
-        /** It runs on a worker, and may wait, unless the request {@link #isQuick}. */
-        FullHttpResponse respond(HttpRequest request);
-
-        /** Whether the answer takes no time, so that it need not wait for a worker. */
-        default boolean isQuick(HttpRequest request) {
-            return false;
-        }
-    }
-
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("kingcobra-port", true), NioIoHandler.newFactory());
 
@@ -73,16 +64,25 @@ public final class HttpPort implements AutoCloseable {
     private final SetMultimap<InetAddress, Channel> connections = LinkedHashMultimap.create();
 
     private final int connectionsMax;
-    private final Responder responder;
+    private final Function<HttpRequest, FullHttpResponse> responder;
+    private final Predicate<HttpRequest> isQuick;
     private final Channel listener;
 
     /**
      * Listens at once. The port 0 takes a free one.
      *
+     * @param responder answers a request; it runs on a worker, and may wait, unless the request is quick
+     * @param isQuick whether the answer takes no time, so that it need not wait for a worker
      * @throws UsageException if the address is taken
      */
-    public HttpPort(InetSocketAddress address, int workerCount, Responder responder) throws UsageException {
+    public HttpPort(
+            InetSocketAddress address,
+            int workerCount,
+            Function<HttpRequest, FullHttpResponse> responder,
+            Predicate<HttpRequest> isQuick)
+            throws UsageException {
         this.responder = responder;
+        this.isQuick = isQuick;
         connectionsMax = workerCount * CONNECTIONS_MAX;
         workers = new ThreadPoolExecutor(
                 workerCount,
@@ -152,8 +152,8 @@ public final class HttpPort implements AutoCloseable {
     }
 
     private void answer(Channel channel, HttpRequest request) {
-        Executor executor = responder.isQuick(request) ? Runnable::run : workers;
-        var unused = CompletableFuture.supplyAsync(() -> responder.respond(request), executor)
+        Executor executor = isQuick.test(request) ? Runnable::run : workers;
+        var unused = CompletableFuture.supplyAsync(() -> responder.apply(request), executor)
                 .exceptionally(failure -> {
                     LOG.log(System.Logger.Level.ERROR, "cannot answer a request over HTTP", failure);
                     return text(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error: see the log\n");

@@ -30,18 +30,12 @@ public final class MonitorServer implements AutoCloseable {
 
     /** Answers at once, so that a replica is live while it loads its files. */
     public MonitorServer(InetSocketAddress address) throws UsageException {
-        port = new HttpPort(address, 1, new HttpPort.Responder() {
-            @Override
-            public FullHttpResponse respond(HttpRequest request) {
-                return answer(path(request));
-            }
-
-            /** A scrape reads the disk, so probes must not wait for it. */
-            @Override
-            public boolean isQuick(HttpRequest request) {
-                return !path(request).equals("/metrics");
-            }
-        });
+        // A scrape reads the disk, so probes must not wait for it.
+        port = new HttpPort(
+                address,
+                1,
+                request -> answer(path(request)),
+                request -> !path(request).equals("/metrics"));
     }
 
     /** Reports on this replica from now on, and on its heap and the disk of its folder. */
