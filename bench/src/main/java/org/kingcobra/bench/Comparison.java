@@ -38,7 +38,7 @@ public final class Comparison implements AutoCloseable {
      * The options from the command line.
      *
      * @param other the class path of another build of KingCobra
-     * @param serviceOptions the payload size of the echo service; empty for the table that all systems run
+     * @param payloadBytes the payload size of the echo service; empty for the table that all systems run
      * @param hasCurves whether to measure enough numbers of clients for a curve
      * @param notices receives notes for the user, even if no progress is shown
      */
