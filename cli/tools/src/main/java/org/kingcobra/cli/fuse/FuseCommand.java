@@ -13,6 +13,7 @@ import org.kingcobra.cli.table.Table;
 import org.kingcobra.fusion.BrooksIyengar;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
+import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.FusionWorkspace;
 import org.kingcobra.fusion.HalfWidth;
 import picocli.CommandLine.Command;
@@ -137,11 +138,11 @@ public final class FuseCommand extends Subcommand {
             faults.round(round);
             fusion.round(round);
         });
+        GroupFusion.Task task = new GroupFusion.Task(parameters, estimator, profile.sensors(), rows);
         if (local) {
-            rounds.forEach(new LocalFusion(parameters, estimator, profile.sensors(), rows));
+            fuseLocally(task, rounds);
         } else {
-            GroupFusion.fuse(
-                    new GroupFusion.Task(parameters, estimator, profile.sensors(), rows), wantedEngine, rounds);
+            GroupFusion.fuse(task, wantedEngine, rounds);
         }
         String together = options.rules().isByInterval()
                 ? ": use longer rounds, or add --hold 1h if the file holds only changes"
@@ -201,31 +202,16 @@ public final class FuseCommand extends Subcommand {
     }
 
     /** Fuses a file's rounds in this process, without a group. */
-    static final class LocalFusion implements RoundReader.Sink {
-        private final FusionParameters parameters;
-        private final Estimator estimator;
-        private final List<String> sensors;
-        private final FusedRow.Sink rows;
-        private final FusionWorkspace scratch;
-
-        LocalFusion(FusionParameters parameters, Estimator estimator, List<String> sensors, FusedRow.Sink rows) {
-            this.parameters = parameters;
-            this.estimator = estimator;
-            this.sensors = sensors;
-            this.rows = rows;
-            scratch = new FusionWorkspace(parameters.sensors());
-        }
-
-        @Override
-        public void round(RoundReadings round) {
-            rows.row(
-                    round.isLabelUnique()
-                            ? FusedRow.of(
-                                    round,
-                                    sensors,
-                                    BrooksIyengar.fuse(
-                                            round.parameters(parameters.tau()), round.reports(), estimator, scratch))
-                            : FusedRow.notUnique(round));
-        }
+    private static void fuseLocally(GroupFusion.Task task, RoundReader.Rounds rounds) throws UsageException {
+        FusionWorkspace scratch = new FusionWorkspace(task.parameters().sensors());
+        rounds.forEach(round -> {
+            if (round.isLabelUnique()) {
+                FusionParameters present = round.parameters(task.parameters().tau());
+                FusionResult result = BrooksIyengar.fuse(present, round.reports(), task.estimator(), scratch);
+                task.rows().row(FusedRow.of(round, task.sensors(), result));
+            } else {
+                task.rows().row(FusedRow.notUnique(round));
+            }
+        });
     }
 }
