@@ -171,7 +171,7 @@ final class MemberSection {
                 Html.share((double) qos / Qos.MAX_MILLIONTHS),
                 member.availability()
                         .attendance()
-                        .filter(unused -> isSilent(member))
+                        .filter(attendance -> attendance.isSilent(now))
                         .map(attendance -> Html.of(
                                 "<small>silent; {}{}</small>",
                                 attendance
@@ -182,13 +182,6 @@ final class MemberSection {
                                         attendance.missedPanels() > 0,
                                         "; missed {}",
                                         Html.count(attendance.missedPanels(), "panel")))));
-    }
-
-    private boolean isSilent(MemberRecord member) {
-        return member.availability()
-                .attendance()
-                .filter(each -> each.isSilent(now))
-                .isPresent();
     }
 
     private static Html bond(MemberRecord member) {

@@ -66,10 +66,6 @@ public record ServiceWarning(
         }
     }
 
-    public boolean isOwnerNamed() {
-        return owner == Owner.NAMED;
-    }
-
     /** {@code proof}, {@code statistics}, {@code testimony} or {@code none}. */
     public String evidenceWord() {
         return evidence.map(each -> Ascii.toLowerCase(EvidenceStyle.of(each).name()))

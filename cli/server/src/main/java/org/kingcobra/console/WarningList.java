@@ -45,6 +45,6 @@ final class WarningList {
                 "<li>{}: {}{}</li>",
                 subject,
                 warning.reason(),
-                Html.when(!warning.isOwnerNamed(), " <span class='badge'>unnamed owner</span>"));
+                Html.when(warning.owner() != ServiceWarning.Owner.NAMED, " <span class='badge'>unnamed owner</span>"));
     }
 }

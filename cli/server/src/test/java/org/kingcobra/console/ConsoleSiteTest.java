@@ -95,7 +95,8 @@ class ConsoleSiteTest {
 
     private List<String> warnings() {
         return ServiceHealth.readOverview(reader::call, NAMES, now()).warnings().stream()
-                .map(warning -> (warning.isOwnerNamed() ? "" : "other ") + warning.name() + ": " + warning.reason())
+                .map(warning -> (warning.owner() == ServiceWarning.Owner.NAMED ? "" : "other ") + warning.name() + ": "
+                        + warning.reason())
                 .toList();
     }
 

@@ -184,7 +184,7 @@ final class MarketAct {
     }
 
     private CompletableFuture<Answer<ServiceRequest>> send(Order order) {
-        return market(order.buyer)
+        return new MarketClient(participants.client(order.buyer))
                 .request(new PurchaseOrder(
                         new MessageId(0, ServiceHost.epochMicros(Duration.ZERO) / 1_000, order.number),
                         TYPE,
@@ -211,10 +211,6 @@ final class MarketAct {
             }
         }
         return cases;
-    }
-
-    private MarketClient market(String member) {
-        return new MarketClient(participants.client(member));
     }
 
     /** The verdicts of all cases so far, oldest first. */

@@ -2,7 +2,6 @@ package org.kingcobra.demo;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.ImmutableSortedMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -186,11 +185,6 @@ public final class Population {
 
     int tamperedReplica() {
         return tamperedReplica;
-    }
-
-    /** The members that are not plainly honest. */
-    Map<String, MemberBehavior> conducts() {
-        return ImmutableSortedMap.copyOf(conducts);
     }
 
     MemberBehavior conduct(String member) {

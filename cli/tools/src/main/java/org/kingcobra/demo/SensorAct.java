@@ -36,7 +36,7 @@ final class SensorAct {
         this.population = population;
         this.participants = participants;
         field = population.field();
-        owner = fusion(ParticipantKeys.AUTHORITY);
+        owner = participants.client(ParticipantKeys.AUTHORITY);
         List<Sensor> sensors = IntStream.range(0, field.sensors().size())
                 .mapToObj(i -> new Sensor(participants.id(field.sensors().get(i)), "sensor-" + i))
                 .toList();
@@ -54,7 +54,8 @@ final class SensorAct {
                 .toList();
         ParticipantKeys.allDone(
                 measuring,
-                sensor -> fusion(sensor)
+                sensor -> participants
+                        .client(sensor)
                         .submit(new SubmitReadings(
                                 config,
                                 List.of(reading(sensor, round, population.conduct(sensor) == MemberBehavior.BIASED)))));
@@ -76,7 +77,7 @@ final class SensorAct {
                 participants.id(buyer),
                 config,
                 reading(sensor, 1, /* isTooHigh= */ true));
-        fusion(buyer).call(new ShowReading(told));
+        participants.client(buyer).call(new ShowReading(told));
     }
 
     private Optional<Interval> truth(String sensor, int round) {
@@ -87,10 +88,6 @@ final class SensorAct {
         Interval truth = truth(sensor, round).orElseThrow();
         long bias = isTooHigh ? field.bias() : 0;
         return new Reading(round, truth.lo() + bias, truth.hi() + bias);
-    }
-
-    private Client fusion(String name) {
-        return participants.client(name);
     }
 
     private String describe(int round, FusionResult result) {

@@ -3,6 +3,7 @@ package org.kingcobra.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Maps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +50,8 @@ class CloudIT {
         assertEquals(
                 10,
                 LongStream.rangeClosed(1, 10)
-                        .mapToObj(
-                                seed -> Population.story(seed, Optional.empty()).conducts())
+                        .mapToObj(seed -> Population.story(seed, Optional.empty()))
+                        .map(population -> Maps.toMap(population.members(), population::conduct))
                         .distinct()
                         .count());
     }

@@ -49,10 +49,7 @@ final class PatchedClasses extends ClassLoader {
     /** The simulator with a bug in the product. */
     static SimulatorBridge with(PlantedBug bug) throws UsageException {
         SortedMap<String, byte[]> patched = PatchedCompiler.compile(bug.patched(ShippedSources::of));
-        return open(new PatchedClasses(PatchedClasses.class.getClassLoader(), patched));
-    }
-
-    private static SimulatorBridge open(ClassLoader loader) {
+        ClassLoader loader = new PatchedClasses(PatchedClasses.class.getClassLoader(), patched);
         try {
             return (SimulatorBridge) loader.loadClass(PlantedSimulator.class.getName())
                     .getConstructor()

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.sim;
 
+import com.google.common.collect.Maps;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -89,9 +90,7 @@ final class PatchedCompiler {
         }
 
         SortedMap<String, byte[]> bytes() {
-            SortedMap<String, byte[]> all = new TreeMap<>();
-            written.forEach((type, compiled) -> all.put(type, compiled.bytes.toByteArray()));
-            return all;
+            return new TreeMap<>(Maps.transformValues(written, compiled -> compiled.bytes.toByteArray()));
         }
     }
 }

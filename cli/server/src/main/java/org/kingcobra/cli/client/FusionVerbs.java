@@ -5,6 +5,7 @@ import static org.kingcobra.cli.client.Interpreter.number;
 import static org.kingcobra.cli.client.Interpreter.value;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Ints;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.client.Interpreter.Plan;
 import org.kingcobra.cli.client.Interpreter.RefusedException;
+import org.kingcobra.fusion.FusionResult.Accused;
 import org.kingcobra.fusion.HalfWidth;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
@@ -109,9 +111,7 @@ record FusionVerbs(Client fusion, AddressBook names) {
                         + fused.estimate().toPlainString())
                 .orElse("");
         List<Integer> excluded = round.watch().excluded();
-        String accused = round.result().accused().stream()
-                .map(one -> config.sensor(one.sensor()).name())
-                .collect(Collectors.joining(","));
+        String accused = named(Lists.transform(round.result().accused(), Accused::sensor), config);
 
         return Plan.answered("round=" + round.round() + " time=" + round.time() + " outcome="
                 + round.result().outcome() + values + " accused=" + accused + " alarmed="

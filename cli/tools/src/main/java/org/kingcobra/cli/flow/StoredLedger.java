@@ -109,9 +109,7 @@ final class StoredLedger {
         if (file.isEmpty() && namesHistory()) {
             throw new UsageException("the history cannot be verified without the group's keys: give --config");
         }
-        return file.isPresent()
-                ? Optional.of(GroupFileOptions.checked(() -> GroupConfig.load(file.get())))
-                : Optional.empty();
+        return GroupFileOptions.checked(() -> file.map(GroupConfig::load));
     }
 
     /** The default history folders of a replica, or of all replicas in a group's folder. */
