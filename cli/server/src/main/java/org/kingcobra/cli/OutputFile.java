@@ -45,4 +45,15 @@ public final class OutputFile {
         boolean isWritable = Files.isWritable(Files.exists(file) ? file : folder);
         return isWritable ? Optional.empty() : Optional.of("which is read-only; check its permissions");
     }
+
+    /** Whether two paths name the same file, which need not exist yet. */
+    public static boolean isSame(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException notCreatedYet) {
+            return one.toAbsolutePath()
+                    .normalize()
+                    .equals(other.toAbsolutePath().normalize());
+        }
+    }
 }

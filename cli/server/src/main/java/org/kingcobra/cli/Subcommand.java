@@ -2,6 +2,7 @@ package org.kingcobra.cli;
 
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import org.kingcobra.bft.internal.text.SafeText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,5 +35,15 @@ public abstract class Subcommand implements Callable<Integer> {
     /** Prints a message on standard error, after the program's name. It is escaped, and shortened to one line. */
     protected final void warn(String message) {
         err().println("kingcobra: " + SafeText.line(message));
+    }
+
+    /** Waits while the command's programs work in the background, and returns the exit status. */
+    protected static int untilInterrupted() {
+        try {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return ExitCode.OK;
     }
 }

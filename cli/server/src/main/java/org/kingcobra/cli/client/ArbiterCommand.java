@@ -73,7 +73,7 @@ public final class ArbiterCommand extends Subcommand {
     /** Starts the first arbiter, and keeps its connection open around the others. */
     private int run(List<String> signers) throws UsageException, IOException {
         if (signers.isEmpty()) {
-            return ClientCommand.untilInterrupted();
+            return untilInterrupted();
         }
         String name = signers.get(0);
         Judge judge = announcing(name, judge());

@@ -15,7 +15,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -242,16 +241,6 @@ public final class ClientCommand extends Subcommand {
             warn("selling " + type + " for " + price);
             return untilInterrupted();
         }
-    }
-
-    /** Waits while programs work in the background. */
-    static int untilInterrupted() {
-        try {
-            new CountDownLatch(1).await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return ExitCode.OK;
     }
 
     /** Prints a line for each event, until there were enough or the output is closed. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
@@ -16,7 +15,6 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.Subcommand;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
@@ -85,11 +83,8 @@ public final class ConsoleCommand extends Subcommand {
                         client, config, seedKeys, Duration.ofSeconds(timeoutSeconds), showsProposalValues);
                 ConsoleServer server = new ConsoleServer(port, feed)) {
             show("The console is at " + server.url() + " until you press Ctrl-C.");
-            new CountDownLatch(1).await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            return untilInterrupted();
         }
-        return ExitCode.OK;
     }
 
     private Set<ClientId> seedKeys(GroupConfig config) throws UsageException {

@@ -1,7 +1,5 @@
 package org.kingcobra.cli.demo;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -120,7 +118,9 @@ public final class DemoCommand extends Subcommand {
         expect(disputed == null || !skipsStrategies, "--disputed plays the strategies: remove it or --no-strategies");
         if (html != null) {
             OutputFile.check(html);
-            expect(!isReadings(html), "--html would overwrite --readings: choose another file");
+            expect(
+                    readings == null || !OutputFile.isSame(html, readings),
+                    "--html would overwrite --readings: choose another file");
         }
         long startNanos = System.nanoTime();
         ProgressPrinter progress = new ProgressPrinter(err());
@@ -142,14 +142,6 @@ public final class DemoCommand extends Subcommand {
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             warn("played in " + millis + " ms");
             return report.allHold() && !measured.malformed() ? ExitCode.OK : ExitCode.FOUND_WRONG;
-        }
-    }
-
-    private boolean isReadings(Path file) {
-        try {
-            return readings != null && Files.isSameFile(file, readings);
-        } catch (IOException e) {
-            return false; // One of the two does not exist.
         }
     }
 

@@ -64,17 +64,15 @@ final class MarketTable {
 
     /** How the table is read, in one line. */
     String description() {
-        return "buyers in " + name(buyerColumn)
-                + ", budgets in " + name(budgetColumn)
+        return "buyers in " + table.nameOf(buyerColumn)
+                + ", budgets in " + table.nameOf(budgetColumn)
                 + goodColumn
-                        .map(column -> ", goods in " + name(column) + ", utilities in ")
+                        .map(column -> ", goods in " + table.nameOf(column) + ", utilities in ")
                         .orElse(", a good in each of ")
                 + table.names(utilityColumns)
-                + supplyColumn.map(column -> ", supplies in " + name(column)).orElse("");
-    }
-
-    private String name(int column) {
-        return table.names(List.of(column));
+                + supplyColumn
+                        .map(column -> ", supplies in " + table.nameOf(column))
+                        .orElse("");
     }
 
     NamedMarket read() throws UsageException {

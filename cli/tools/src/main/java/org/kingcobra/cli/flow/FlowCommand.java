@@ -169,8 +169,8 @@ public final class FlowCommand extends Subcommand {
             OutputFile.check(html.get());
             for (Path read : Streams.concat(input.paths(), exchanges.stream(), prices.stream())
                     .toList()) {
-                boolean isSame = Files.exists(read) && Files.exists(html.get()) && Files.isSameFile(read, html.get());
-                checkArgument(!isSame, "%s is an input: choose another file for --html", read);
+                checkArgument(
+                        !OutputFile.isSame(read, html.get()), "%s is an input: choose another file for --html", read);
             }
         }
     }

@@ -47,14 +47,11 @@ final class PaymentTable {
 
     /** How the table is read, in one line. */
     String description() throws UsageException {
-        return "payers in " + name(payer) + ", payees in " + name(payee) + ", amounts in " + name(amount)
-                + times.map(time -> (hasDates() ? ", times in " : ", steps in ") + name(time.column()))
+        return "payers in " + table.nameOf(payer) + ", payees in " + table.nameOf(payee) + ", amounts in "
+                + table.nameOf(amount)
+                + times.map(time -> (hasDates() ? ", times in " : ", steps in ") + table.nameOf(time.column()))
                         .orElse(", no times")
                 + table.describeIgnored(used);
-    }
-
-    private String name(int column) {
-        return table.names(List.of(column));
     }
 
     /** Passes on each row that moves money. */

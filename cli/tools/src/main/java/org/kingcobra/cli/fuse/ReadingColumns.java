@@ -71,9 +71,8 @@ record ReadingColumns(int round, boolean areTimes, Optional<Integer> sensor, Lis
     /** Describes the columns for the user. */
     String description(Table table) throws UsageException {
         return (areTimes ? "times in " : "rounds in ")
-                + table.names(List.of(round))
-                + sensor.map(column -> ", sensors in " + table.names(List.of(column)))
-                        .orElse(", a sensor in each of")
+                + table.nameOf(round)
+                + sensor.map(column -> ", sensors in " + table.nameOf(column)).orElse(", a sensor in each of")
                 + (sensor.isEmpty() ? " " : areEnds ? ", intervals in " : ", values in ")
                 + table.names(values)
                 + table.describeIgnored(all());

@@ -109,8 +109,8 @@ final class ReadingsFile {
             table.forEachOrRefuse(List.of(column), row -> {}); // says why no row counts
             throw new UsageException("there is no reading with a time in " + table.name());
         }
-        return time.orElseThrow(() ->
-                new UsageException("expected " + TimeText.EXPECTED + " in " + table.names(List.of(column)) + ", got "
+        return time.orElseThrow(
+                () -> new UsageException("expected " + TimeText.EXPECTED + " in " + table.nameOf(column) + ", got "
                         + SafeText.of(first)
                         + ": convert the times, with date and time in one column,"
                         + " or read them as labels with --round-column"));
@@ -154,7 +154,7 @@ final class ReadingsFile {
 
     /** The name of the round's column for a message. */
     String roundName() {
-        return table.names(List.of(columns.round()));
+        return table.nameOf(columns.round());
     }
 
     /** Whether the labels are times in a local format, such as Oct 26, which must not be taken for round numbers. */

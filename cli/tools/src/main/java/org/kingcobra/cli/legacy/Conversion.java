@@ -78,7 +78,7 @@ final class Conversion {
         if (wanted.isPresent()) {
             Path file = wanted.get();
             OutputFile.check(file);
-            if (files.stream().anyMatch(other -> isSame(file, other))) {
+            if (files.stream().anyMatch(other -> OutputFile.isSame(file, other))) {
                 throw unusable(file, "this command already reads or writes it; choose another output");
             }
             files.add(file);
@@ -88,16 +88,6 @@ final class Conversion {
 
     void writeText(Optional<Path> wanted, Supplier<String> content) throws UsageException {
         write(wanted, () -> ByteString.copyFromUtf8(content.get()));
-    }
-
-    private static boolean isSame(Path one, Path other) {
-        try {
-            return Files.isSameFile(one, other);
-        } catch (IOException notCreatedYet) {
-            return one.toAbsolutePath()
-                    .normalize()
-                    .equals(other.toAbsolutePath().normalize());
-        }
     }
 
     private static UsageException unusable(Path file, String reason) {

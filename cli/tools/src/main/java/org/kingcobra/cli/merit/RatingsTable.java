@@ -67,9 +67,9 @@ final class RatingsTable {
 
     /** Describes for the user how the table is read. */
     String description() throws UsageException {
-        return "rater " + table.names(List.of(rater)) + ", ratee " + table.names(List.of(ratee)) + ", rating "
-                + table.names(List.of(rating))
-                + time.map(column -> ", time " + table.names(List.of(column)))
+        return "rater " + table.nameOf(rater) + ", ratee " + table.nameOf(ratee) + ", rating "
+                + table.nameOf(rating)
+                + time.map(column -> ", time " + table.nameOf(column))
                         .orElse(", no time (--time-column), so no rating fades")
                 + table.describeIgnored(used);
     }
