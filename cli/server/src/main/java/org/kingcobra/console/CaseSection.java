@@ -66,20 +66,17 @@ final class CaseSection {
 
     private Html row(CourtCase open) {
         Matter matter = open.matter();
-        return Html.of(
-                "<tr id='case-{}'>{}</tr>\n",
-                open.number(),
-                Html.cells(
-                        COLUMNS,
-                        List.of(
-                                Html.of(
-                                        "{} <bdi>{}</bdi><small>{}</small>",
-                                        names.link(CasePage.path(open.number()), "#" + open.number()),
-                                        matter.offence(),
-                                        Html.quoted(matter.subject())),
-                                names.of(matter.accused()),
-                                names.of(matter.claimant()),
-                                Html.of("{}<small>{}</small>", step(open), timeLimit(open)))));
+        return Html.row(
+                "case-" + open.number(),
+                COLUMNS,
+                Html.of(
+                        "{} <bdi>{}</bdi><small>{}</small>",
+                        names.link(CasePage.path(open.number()), "#" + open.number()),
+                        matter.offence(),
+                        Html.quoted(matter.subject())),
+                names.of(matter.accused()),
+                names.of(matter.claimant()),
+                Html.of("{}<small>{}</small>", step(open), timeLimit(open)));
     }
 
     static Html timeLimit(CourtCase open) {

@@ -74,7 +74,7 @@ final class DetectionReader {
                         Kind.ALARMED_SENSOR,
                         channel.channel() + "/*",
                         owner,
-                        Optional.of(EvidenceClass.STATISTICAL),
+                        EvidenceClass.STATISTICAL,
                         Verdict.FALSE_READINGS);
             }
         }
@@ -90,40 +90,22 @@ final class DetectionReader {
                 names.putIfAbsent(channel.config().sensor(index).id(), name);
             }
             if (record.counts().equivocations() > 0) {
-                addSensor(
-                        Kind.EQUIVOCATING_SENSOR,
-                        name,
-                        owner,
-                        Optional.of(EvidenceClass.PROOF),
-                        Verdict.SENSOR_EQUIVOCATION);
+                addSensor(Kind.EQUIVOCATING_SENSOR, name, owner, EvidenceClass.PROOF, Verdict.SENSOR_EQUIVOCATION);
             }
             if (record.contract().isAlarmed()) {
-                addSensor(
-                        Kind.ALARMED_SENSOR,
-                        name,
-                        owner,
-                        Optional.of(EvidenceClass.STATISTICAL),
-                        Verdict.FALSE_READINGS);
+                addSensor(Kind.ALARMED_SENSOR, name, owner, EvidenceClass.STATISTICAL, Verdict.FALSE_READINGS);
             } else if (record.isSilent()) {
-                addSensor(
-                        Kind.SILENT_SENSOR,
-                        name,
-                        owner,
-                        Optional.empty(),
-                        "no usable reading in the last " + SensorRecord.SILENT_ROUNDS + " rounds");
+                String reason = "no usable reading in the last " + SensorRecord.SILENT_ROUNDS + " rounds";
+                found.add(ServiceWarning.about(Kind.SILENT_SENSOR, name, owner, reason));
             } else if (record.drift().isDrifting()) {
-                addSensor(
-                        Kind.DRIFTING_SENSOR,
-                        name,
-                        owner,
-                        Optional.empty(),
-                        "its readings are biased in one direction");
+                String reason = "its readings are biased in one direction";
+                found.add(ServiceWarning.about(Kind.DRIFTING_SENSOR, name, owner, reason));
             }
         }
     }
 
-    private void addSensor(Kind kind, String name, Owner owner, Optional<EvidenceClass> evidence, String reason) {
-        found.add(new ServiceWarning(kind, name, name, owner, evidence, reason));
+    private void addSensor(Kind kind, String name, Owner owner, EvidenceClass evidence, String reason) {
+        found.add(new ServiceWarning(kind, name, name, owner, Optional.of(evidence), reason));
     }
 
     private void readCourt(List<MemberRecord> members) {

@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * A piece of HTML. Only a template makes markup: every other value is escaped, so a forgotten call cannot let a member's
@@ -246,5 +247,15 @@ public final class Html {
     @Override
     public String toString() {
         return markup;
+    }
+
+    /** A table's row that links can name by its id. */
+    static Html row(String id, List<String> columns, Object... cells) {
+        return of("<tr id='{}'>{}</tr>\n", id, cells(columns, List.of(cells)));
+    }
+
+    /** All hexadecimal digits of a key. */
+    static Html code(ClientId key) {
+        return of("<code>{}</code>", key.toHex());
     }
 }

@@ -57,7 +57,7 @@ final class KeyPage {
                 names.text(key),
                 Html.of(
                         "{}<div class='figures'>{}</div>",
-                        Html.heading("Key", names.unlinked(key), Html.of("<code>{}</code>", key.toHex())),
+                        Html.heading("Key", names.unlinked(key), Html.code(key)),
                         figures.stream()),
                 sections);
     }

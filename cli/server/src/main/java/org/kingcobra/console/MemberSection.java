@@ -109,16 +109,13 @@ final class MemberSection {
                 "members",
                 COLUMNS,
                 members.stream()
-                        .map(member -> Html.of(
-                                "<tr id='member-{}'>{}</tr>\n",
-                                member.key().toHex(),
-                                Html.cells(
-                                        COLUMNS,
-                                        List.of(
-                                                name(member),
-                                                integrity(member),
-                                                availability(member),
-                                                bond(member))))));
+                        .map(member -> Html.row(
+                                "member-" + member.key().toHex(),
+                                COLUMNS,
+                                name(member),
+                                integrity(member),
+                                availability(member),
+                                bond(member))));
     }
 
     private Html name(MemberRecord member) {

@@ -42,16 +42,8 @@ final class MoneyPages {
                                         payment.time(),
                                         Html.age(payment.time(), now)),
                                 Stream.of(
-                                        Html.fact(
-                                                "From",
-                                                Html.of(
-                                                        "<code>{}</code>",
-                                                        payment.from().toHex())),
-                                        Html.fact(
-                                                "To",
-                                                Html.of(
-                                                        "<code>{}</code>",
-                                                        payment.to().toHex())),
+                                        Html.fact("From", Html.code(payment.from())),
+                                        Html.fact("To", Html.code(payment.to())),
                                         Html.fact("Reference", reference(payment)),
                                         VerdictSection.download(
                                                 ConsolePage.PAYMENT_PATH + number, "payment-" + number))),

@@ -55,33 +55,30 @@ final class MoneySection {
     }
 
     private Html row(Payment payment, Optional<ClientId> account) {
-        return Html.of(
-                "<tr id='payment-{}'>{}</tr>",
-                payment.number(),
-                Html.cells(
-                        COLUMNS,
-                        List.of(
-                                Html.of(
-                                        "{} <span class='dim'>{}</span>{}",
-                                        names.link("/payment/" + payment.number(), "#" + payment.number()),
-                                        payment.time(),
-                                        payment.reference()
-                                                .filter(text -> !text.isEmpty())
-                                                .map(text -> Html.of("<small>{}</small>", Html.quoted(text)))),
-                                Html.of(
-                                        switch (payment.kind()) {
-                                            case MINTED -> "{} <small>new coins</small>";
-                                            case CHANGED -> "{} <small>change</small>";
-                                            case RETIRED -> "{} <small>retired</small>";
-                                            case SENT, PAID -> "{}";
-                                        },
-                                        names.of(payment.from())),
-                                names.of(payment.to()),
-                                Html.of(
-                                        "{}{}",
-                                        account.map(payment::effectOn)
-                                                .filter(effect -> effect != 0)
-                                                .map(effect -> effect > 0 ? "+" : "−"),
-                                        Html.number(payment.amount())))));
+        return Html.row(
+                "payment-" + payment.number(),
+                COLUMNS,
+                Html.of(
+                        "{} <span class='dim'>{}</span>{}",
+                        names.link("/payment/" + payment.number(), "#" + payment.number()),
+                        payment.time(),
+                        payment.reference()
+                                .filter(text -> !text.isEmpty())
+                                .map(text -> Html.of("<small>{}</small>", Html.quoted(text)))),
+                Html.of(
+                        switch (payment.kind()) {
+                            case MINTED -> "{} <small>new coins</small>";
+                            case CHANGED -> "{} <small>change</small>";
+                            case RETIRED -> "{} <small>retired</small>";
+                            case SENT, PAID -> "{}";
+                        },
+                        names.of(payment.from())),
+                names.of(payment.to()),
+                Html.of(
+                        "{}{}",
+                        account.map(payment::effectOn)
+                                .filter(effect -> effect != 0)
+                                .map(effect -> effect > 0 ? "+" : "−"),
+                        Html.number(payment.amount())));
     }
 }

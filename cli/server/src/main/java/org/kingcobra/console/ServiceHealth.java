@@ -235,22 +235,18 @@ public record ServiceHealth(
     }
 
     private ServiceWarning undetected(ChannelSummary channel) {
-        return new ServiceWarning(
+        return ServiceWarning.about(
                 Kind.DETECTION_OFF,
                 channel.channel(),
-                channel.channel(),
                 Owner.of(channel, names),
-                Optional.empty(),
                 "too few sensors report, so a false reading raises no alarm");
     }
 
     ServiceWarning stale(ChannelSummary channel) {
-        return new ServiceWarning(
+        return ServiceWarning.about(
                 Kind.STALE_CHANNEL,
                 channel.channel(),
-                channel.channel(),
                 Owner.of(channel, names),
-                Optional.empty(),
                 channel.lastFused().map(at -> "last value " + Html.age(at, now)).orElse("no value yet")
                         + (channel.faults().alarmed() > channel.tau() ? "; more than tau sensors are alarmed" : ""));
     }

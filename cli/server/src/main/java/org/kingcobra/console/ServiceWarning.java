@@ -71,4 +71,9 @@ public record ServiceWarning(
         return evidence.map(each -> Ascii.toLowerCase(EvidenceStyle.of(each).name()))
                 .orElse("none");
     }
+
+    /** A warning that accuses nobody, about a subject whose name identifies it. */
+    static ServiceWarning about(Kind kind, String name, Owner owner, String reason) {
+        return new ServiceWarning(kind, name, name, owner, Optional.empty(), reason);
+    }
 }

@@ -8,7 +8,6 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.time.Instant;
@@ -224,8 +223,7 @@ final class VerdictSection {
                             "Error",
                             Html.of(
                                     "An honest key raises this alarm at most once in {} observations, on average.",
-                                    String.format(
-                                            Locale.ROOT, "%,d", BigInteger.ONE.shiftLeft(alarm.thresholdBits())))),
+                                    Html.number(BigDecimal.valueOf(2).pow(alarm.thresholdBits())))),
                     fact(
                             "Premise",
                             Html.of("That bound holds only if <bdi>{}</bdi>.", Statuses.render(alarm.premise()))));
@@ -342,6 +340,6 @@ final class VerdictSection {
     }
 
     private Html key(ClientId key) {
-        return names.link(KeyNames.path(key), Html.of("<code>{}</code>", key.toHex()));
+        return names.link(KeyNames.path(key), Html.code(key));
     }
 }

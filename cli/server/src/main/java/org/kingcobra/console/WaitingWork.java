@@ -6,12 +6,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork.LateWork;
 import org.kingcobra.console.ServiceWarning.Kind;
+import org.kingcobra.console.ServiceWarning.Owner;
 import org.kingcobra.court.CourtCommands.ListWaitingCases;
 import org.kingcobra.court.CourtCommands.WaitingCases;
 
@@ -51,20 +51,20 @@ public record WaitingWork(List<LateWork> late, List<WaitingCases> cases) {
 
     private static ServiceWarning ofFailure(LateWork late) {
         String reason = late.work() + " has failed " + Html.count(late.failures(), "time");
-        return warning(Kind.FAILING_HANDLER, late.owner(), reason);
+        return ServiceWarning.about(Kind.FAILING_HANDLER, late.owner(), Owner.NAMED, reason);
     }
 
     private static ServiceWarning ofBacklog(LateWork late) {
-        return warning(Kind.OVERDUE_WORK, late.owner(), late.work() + " is " + Html.span(late.overdue()) + " late");
+        return ServiceWarning.about(
+                Kind.OVERDUE_WORK,
+                late.owner(),
+                Owner.NAMED,
+                late.work() + " is " + Html.span(late.overdue()) + " late");
     }
 
     private static ServiceWarning ofCases(WaitingCases cases, Instant now) {
         String reason = "case " + cases.oldestCase() + " began to wait " + Html.age(cases.since(), now)
                 + (cases.count() > 1 ? " as the first of " + Html.number(cases.count()) : "");
-        return warning(Kind.WAITING_CASE, cases.service(), reason);
-    }
-
-    private static ServiceWarning warning(Kind kind, String service, String reason) {
-        return new ServiceWarning(kind, service, service, ServiceWarning.Owner.NAMED, Optional.empty(), reason);
+        return ServiceWarning.about(Kind.WAITING_CASE, cases.service(), Owner.NAMED, reason);
     }
 }
