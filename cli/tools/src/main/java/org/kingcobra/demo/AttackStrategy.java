@@ -71,8 +71,16 @@ record AttackStrategy(String name, String summary, Consumer<TrialMarket> script)
         TrialMarket honest = new TrialMarket(seed, /* isCheating= */ false, disputedPermille);
         script.accept(attacked);
         script.accept(honest);
+        long profit = attacked.profit();
+        long baseline = honest.profit();
         return new StrategyResult(
-                name, summary, attacked.profit(), honest.profit(), attacked.profitMax(), attacked.wronged());
+                name,
+                summary,
+                profit,
+                baseline,
+                profit - baseline,
+                attacked.profitMax() - baseline,
+                attacked.wronged());
     }
 
     private static Player seller(TrialMarket market, String name, long price, Delivery always) {

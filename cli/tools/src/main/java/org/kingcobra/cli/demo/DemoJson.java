@@ -30,21 +30,12 @@ final class DemoJson {
             double falseAlarmBound,
             long honestObservations,
             long named,
-            List<StrategyJson> strategies,
+            List<StrategyResult> strategies,
             List<OffenceJson> offences,
             CloudReport.Cases cases,
             List<RivalJson> rivals,
             List<String> story,
             List<InvariantJson> invariants) {}
-
-    private record StrategyJson(
-            String name,
-            String summary,
-            long profit,
-            long honestProfit,
-            long gainOverHonest,
-            long gainMax,
-            int wronged) {}
 
     private record OffenceJson(
             String name,
@@ -78,7 +69,7 @@ final class DemoJson {
                 score.falseAlarmBound(),
                 score.honestObservations(),
                 score.named(),
-                Lists.transform(strategies, DemoJson::strategy),
+                strategies,
                 Lists.transform(score.offences(), DemoJson::offence),
                 report.cases(),
                 report.rivalLosses().entrySet().stream()
@@ -87,17 +78,6 @@ final class DemoJson {
                 Lists.transform(report.story(), chapter -> chapter.title() + ": " + String.join(" ", chapter.lines())),
                 Lists.transform(report.invariants(), DemoJson::invariant));
         return JsonOutput.of(json) + "\n";
-    }
-
-    private static StrategyJson strategy(StrategyResult result) {
-        return new StrategyJson(
-                result.name(),
-                result.summary(),
-                result.profit(),
-                result.honestProfit(),
-                result.gainOverHonest(),
-                result.gainMax(),
-                result.wronged());
     }
 
     private static OffenceJson offence(Scorecard.Row row) {
