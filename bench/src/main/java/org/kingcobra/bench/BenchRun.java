@@ -88,7 +88,7 @@ public final class BenchRun {
     List<BenchRow> contest(InterleavedRuns.MeasuredSystem... systems) {
         List<InterleavedRuns.MeasuredSystem> all = new ArrayList<>(List.of(systems));
         all.removeIf(system -> !wants(system.name()));
-        return new InterleavedRuns(all).run(pace, progress);
+        return InterleavedRuns.run(all, pace, progress);
     }
 
     boolean wants(String row) {

@@ -269,7 +269,7 @@ public final class Comparison implements AutoCloseable {
                     each.name(), title, "operations", jvm.load(each.group(), each.traffic(), clients)));
         }
         List<BenchRow> rows = new ArrayList<>();
-        for (BenchRow row : new InterleavedRuns(systems).run(pace, benchRun::report)) {
+        for (BenchRow row : InterleavedRuns.run(systems, pace, benchRun::report)) {
             GroupSpec group = chosen.get(rows.size()).group();
             rows.add(row.with(ImmutableMap.of(
                     "clients", clients, "replicas", group.replicas(), "linkMillis", group.linkMillis())));

@@ -12,7 +12,6 @@ import org.kingcobra.bench.measure.BenchRow.PeerRatio;
  * other load on the machine affects all alike. The last system is compared to each of the others, round by round.
  */
 public final class InterleavedRuns {
-    private final List<MeasuredSystem> systems;
 
     /** One measured system with its load. */
     public record MeasuredSystem(String name, String title, String unit, Load load) {
@@ -26,19 +25,21 @@ public final class InterleavedRuns {
         }
     }
 
-    public InterleavedRuns(List<MeasuredSystem> systems) {
-        this.systems = List.copyOf(systems);
-    }
+    private InterleavedRuns() {}
 
     /** Returns a row for each system, in their order. The first failure ends the run. */
-    public List<BenchRow> run(WindowPlan pace, Consumer<String> progress) {
-        return run(pace, progress, failure -> {
+    public static List<BenchRow> run(List<MeasuredSystem> systems, WindowPlan pace, Consumer<String> progress) {
+        return run(systems, pace, progress, failure -> {
             throw failure;
         });
     }
 
     /** Returns a row for each system that has not failed. A system takes no turn after its failure. */
-    public List<BenchRow> run(WindowPlan pace, Consumer<String> progress, Consumer<LoadFailedException> onFailure) {
+    public static List<BenchRow> run(
+            List<MeasuredSystem> systems,
+            WindowPlan pace,
+            Consumer<String> progress,
+            Consumer<LoadFailedException> onFailure) {
         List<Turns> all = systems.stream().map(Turns::new).toList();
         for (Turns turns : all) {
             progress.accept("warming up " + turns.system.name());

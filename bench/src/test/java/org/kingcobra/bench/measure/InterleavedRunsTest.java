@@ -24,13 +24,13 @@ class InterleavedRunsTest {
 
     @Test
     void systemsTakeTurnsAndNobodyIsAlwaysFirst() {
-        new InterleavedRuns(List.of(system("a", 1), system("b", 1), system("c", 1))).run(PACE, text -> {});
+        InterleavedRuns.run(List.of(system("a", 1), system("b", 1), system("c", 1)), PACE, text -> {});
         assertEquals(List.of("a", "b", "c", "b", "c", "a"), turns);
     }
 
     @Test
     void theWarmUpIsNotCounted() {
-        List<BenchRow> rows = new InterleavedRuns(List.of(system("a", 1))).run(new WindowPlan(2, 1, 1), text -> {});
+        List<BenchRow> rows = InterleavedRuns.run(List.of(system("a", 1)), new WindowPlan(2, 1, 1), text -> {});
         assertEquals(3, turns.size());
         assertEquals(2, rows.get(0).windows().size());
     }
@@ -38,7 +38,7 @@ class InterleavedRunsTest {
     @Test
     void theLastSystemIsComparedToEachOfTheOthers() {
         List<BenchRow> rows =
-                new InterleavedRuns(List.of(system("a", 2), system("b", 4), system("c", 8))).run(PACE, text -> {});
+                InterleavedRuns.run(List.of(system("a", 2), system("b", 4), system("c", 8)), PACE, text -> {});
         assertEquals(List.of(), rows.get(0).ratios());
         assertEquals(List.of(), rows.get(1).ratios());
         assertEquals(
@@ -56,8 +56,11 @@ class InterleavedRunsTest {
         });
         List<String> failures = new ArrayList<>();
 
-        List<BenchRow> rows = new InterleavedRuns(List.of(system("a", 2), failing, system("c", 8)))
-                .run(new WindowPlan(3, 1, 0), text -> {}, failure -> failures.add(failure.getMessage()));
+        List<BenchRow> rows = InterleavedRuns.run(
+                List.of(system("a", 2), failing, system("c", 8)),
+                new WindowPlan(3, 1, 0),
+                text -> {},
+                failure -> failures.add(failure.getMessage()));
 
         assertEquals(List.of("b: no answer"), failures);
         assertEquals(List.of("a", "c"), rows.stream().map(BenchRow::name).toList());
@@ -71,8 +74,8 @@ class InterleavedRunsTest {
         MeasuredSystem silent = new MeasuredSystem("mute", "title", "operations", nanos -> {
             throw new LoadFailedException("no answer");
         });
-        LoadFailedException failure = assertThrows(
-                LoadFailedException.class, () -> new InterleavedRuns(List.of(silent)).run(PACE, text -> {}));
+        LoadFailedException failure =
+                assertThrows(LoadFailedException.class, () -> InterleavedRuns.run(List.of(silent), PACE, text -> {}));
         assertEquals("mute: no answer", failure.getMessage());
     }
 }

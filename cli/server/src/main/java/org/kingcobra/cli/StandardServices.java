@@ -297,11 +297,7 @@ public final class StandardServices {
         return Splitter.on(' ')
                 .omitEmptyStrings()
                 .splitToStream(text)
-                .map(StandardServices::key)
+                .map(hex -> new ClientId(ByteString.fromHex(hex)))
                 .toList();
-    }
-
-    private static ClientId key(String hex) {
-        return new ClientId(ByteString.fromHex(hex));
     }
 }

@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Client;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork.LateWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Standing;
@@ -68,12 +67,7 @@ public record ServiceHealth(
      *
      * @throws org.kingcobra.bft.ClientException if the group does not answer
      */
-    public static ServiceHealth read(Client client, Map<ClientId, String> names, Instant now) {
-        return readFrom(client::call, names, now);
-    }
-
-    /** As {@link #read}, from any source. */
-    public static ServiceHealth readFrom(QuerySource source, Map<ClientId, String> names, Instant now) {
+    public static ServiceHealth read(QuerySource source, Map<ClientId, String> names, Instant now) {
         ServiceHealth overview = readOverview(source, names, now);
         return new ServiceHealth(
                 now,

@@ -77,7 +77,7 @@ class FleetHealthTest {
                 return bridge.call(query);
             }
         };
-        return ServiceHealth.readFrom(
+        return ServiceHealth.read(
                 counting, Map.of(ServiceHarness.identity("alice").id(), "alice"), START);
     }
 

@@ -20,10 +20,12 @@ public final class Charts {
     private static final int POINTS_MAX = 400;
     private static final int DOTS_MAX = 40;
     private static final int WIDTH = 560;
-    private static final int HEIGHT = 440;
-    private static final double LEFT = 68;
-    private static final double TOP = 84;
-    private static final double BOTTOM = HEIGHT - 58;
+
+    // The frame of every chart, in pixels.
+    static final int HEIGHT = 440;
+    static final double LEFT = 68;
+    static final double TOP = 84;
+    static final double BOTTOM = HEIGHT - 58;
 
     /** Maps the values from low to high onto the pixels from start to end. */
     private record Axis(double low, double high, double step, double start, double end) {

@@ -1,5 +1,10 @@
 package org.kingcobra.picture;
 
+import static org.kingcobra.picture.Charts.BOTTOM;
+import static org.kingcobra.picture.Charts.HEIGHT;
+import static org.kingcobra.picture.Charts.LEFT;
+import static org.kingcobra.picture.Charts.TOP;
+
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -22,10 +27,7 @@ public record CurveChart(
         List<Double> xTicks,
         String yCaption,
         boolean isTimeSeries) {
-    private static final int HEIGHT = 440;
-    private static final double LEFT = 68;
-    private static final double TOP = 84;
-    private static final double BOTTOM = HEIGHT - 58;
+
     private static final int LEGEND_WIDTH = 24;
     private static final int CHARACTER_WIDTH = 7;
 

@@ -139,7 +139,7 @@ final class YcsbCommand extends Subcommand {
                     tryPrepare(JRAFT, peer, workload, progress).ifPresent(systems::add);
                 }
                 tryPrepare(KINGCOBRA, ours, workload, progress).ifPresent(systems::add);
-                rows.addAll(new InterleavedRuns(systems).run(plan, progress::at, this::printFailure));
+                rows.addAll(InterleavedRuns.run(systems, plan, progress::at, this::printFailure));
             }
             if (!rows.isEmpty()) {
                 out().append(render(new Report(machine, "smart", plan, rows, List.of(), List.of())))

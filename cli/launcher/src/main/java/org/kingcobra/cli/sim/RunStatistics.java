@@ -1,5 +1,6 @@
 package org.kingcobra.cli.sim;
 
+import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
@@ -31,8 +32,8 @@ final class RunStatistics {
     private static final double MICROS_PER_HOUR = 3_600_000_000.0;
 
     private final EnumMap<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
-    private final EnumMap<Behavior, Long> behaviors = new EnumMap<>(Behavior.class);
-    private final EnumMap<Mark, Long> marks = new EnumMap<>(Mark.class);
+    private final Multiset<Behavior> behaviors = EnumMultiset.create(Behavior.class);
+    private final Multiset<Mark> marks = EnumMultiset.create(Mark.class);
     private final TreeMap<Long, Long> faultsBySchedule = new TreeMap<>();
     private final TreeMap<Long, Long> timeoutsToEnd = new TreeMap<>();
     private final TreeMap<Long, SimReport> violating = new TreeMap<>();
@@ -50,9 +51,9 @@ final class RunStatistics {
         if (!report.isClean()) {
             violating.put(number, report);
         }
-        report.marks().counts().keySet().forEach(mark -> marks.merge(mark, 1L, Math::addExact));
+        marks.addAll(report.marks().counts().keySet());
         report.faults().forEach((kind, count) -> faults.merge(kind, count, Math::addExact));
-        report.behaviors().keySet().forEach(behavior -> behaviors.merge(behavior, 1L, Math::addExact));
+        behaviors.addAll(report.behaviors().keySet());
         String workload = report.scenario().workload();
         if (StandaloneWorkload.ALL.containsKey(workload)) {
             standaloneSchedules.add(workload);
@@ -125,10 +126,10 @@ final class RunStatistics {
             line(text, "faults " + kind, Long.toString(faults.getOrDefault(kind, 0L)));
         }
         for (Behavior behavior : Behavior.values()) {
-            line(text, "misbehaved " + behavior, behaviors.getOrDefault(behavior, 0L) + " schedules");
+            line(text, "misbehaved " + behavior, behaviors.count(behavior) + " schedules");
         }
         for (Mark mark : Mark.values()) {
-            line(text, "reached " + mark, reached(mark) + " schedules");
+            line(text, "reached " + mark, marks.count(mark) + " schedules");
         }
         if (schedules > 0) {
             describeOrdinary(text, seconds);
@@ -152,9 +153,9 @@ final class RunStatistics {
                 "median " + reachedBy(timeoutsToEnd, 50) + ", 99 % " + reachedBy(timeoutsToEnd, 99) + ", most "
                         + reachedBy(timeoutsToEnd, 100));
         line(text, "schedules with f Byzantine replicas", share(withByzantine));
-        line(text, "schedules with a leader change", share(reached(Mark.LEADER_CHANGED)));
-        line(text, "schedules with a state transfer", share(reached(Mark.STATE_TRANSFERRED)));
-        line(text, "schedules with a restart from disk", share(reached(Mark.RESTARTED_FROM_DISK)));
+        line(text, "schedules with a leader change", share(marks.count(Mark.LEADER_CHANGED)));
+        line(text, "schedules with a state transfer", share(marks.count(Mark.STATE_TRANSFERRED)));
+        line(text, "schedules with a restart from disk", share(marks.count(Mark.RESTARTED_FROM_DISK)));
         line(text, "schedules with W > 1", share(pipelined));
     }
 
@@ -175,10 +176,6 @@ final class RunStatistics {
 
     private static String hours(double micros) {
         return String.format(Locale.ROOT, "%.2f", micros / MICROS_PER_HOUR);
-    }
-
-    private long reached(Mark mark) {
-        return marks.getOrDefault(mark, 0L);
     }
 
     private String share(long count) {

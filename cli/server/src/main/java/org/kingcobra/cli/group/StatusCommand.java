@@ -223,7 +223,7 @@ public final class StatusCommand extends Subcommand {
                     new GroupAuthority(client).usage().forEach(usage -> detections.addParty(usage, status));
                 }
                 detections.addServices(ServiceHealth.read(
-                        client,
+                        client::call,
                         ConsoleSnapshot.byClient(client::call, ConsoleSnapshot.namesOf(config, party)),
                         Instant.now()));
                 hasReadDetections = true;

@@ -93,7 +93,7 @@ final class ServiceMeters implements AutoCloseable {
                 .holder(replica.id())
                 .map(Configuration.Member::party)
                 .orElse("");
-        return ServiceHealth.readFrom(
+        return ServiceHealth.read(
                 ownState, ConsoleSnapshot.byClient(ownState, ConsoleSnapshot.namesOf(config, party)), Instant.now());
     }
 

@@ -102,13 +102,13 @@ class WaitingWorkTest {
 
     private List<String> status() {
         List<String> lines = new ArrayList<>();
-        new StatusDetections(lines::add).addServices(ServiceHealth.read(alice, Map.of(), now()));
+        new StatusDetections(lines::add).addServices(ServiceHealth.read(alice::call, Map.of(), now()));
         return lines;
     }
 
     private void assertShown(String kind, String service, String reason) {
         StatusDetections json = new StatusDetections(line -> {});
-        json.addServices(ServiceHealth.read(alice, Map.of(), now()));
+        json.addServices(ServiceHealth.read(alice::call, Map.of(), now()));
         assertEquals(
                 new StatusDetections.Detection(kind, service, service, "none", reason),
                 json.all().get(0));

@@ -384,7 +384,7 @@ class AlertRulesTest {
         services(
                 0,
                 () -> ServiceHealth.read(
-                        harness.client("reader"),
+                        harness.client("reader")::call,
                         Map.of(ConsoleTown.key(named), named),
                         start.plus(Duration.ofHours(hours))));
         assertFiring(severity, alerts);

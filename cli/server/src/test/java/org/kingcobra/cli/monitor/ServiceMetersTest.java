@@ -88,7 +88,7 @@ class ServiceMetersTest {
 
     /** The label values and the value of each series that has a subject. */
     private List<String> subjects() {
-        return scrape(() -> ServiceHealth.read(harness.client("reader"), names, now()))
+        return scrape(() -> ServiceHealth.read(harness.client("reader")::call, names, now()))
                 .lines()
                 .filter(line -> line.startsWith("kingcobra_service_warning_subjects"))
                 .map(line -> line.replaceAll(".*\\{|replica=\"0\",|\\w+=|[\"}]", ""))
