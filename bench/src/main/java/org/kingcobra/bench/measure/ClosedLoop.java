@@ -6,17 +6,13 @@ import java.util.function.IntConsumer;
 import org.HdrHistogram.AtomicHistogram;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 
-/** A load of clients that each wait for an answer before they send the next request. */
-public final class ClosedLoop implements Load {
-
-    private final int clients;
-    private final IntConsumer call;
-
-    /** The call sends one request of a client and waits for its answer. It throws {@link LoadFailedException} if none arrives. */
-    public ClosedLoop(int clients, IntConsumer call) {
-        this.clients = clients;
-        this.call = call;
-    }
+/**
+ * A load of clients that each wait for an answer before they send the next request.
+ *
+ * @param call sends one request of a client and waits for its answer; it throws {@link LoadFailedException} if none
+ *     arrives
+ */
+public record ClosedLoop(int clients, IntConsumer call) implements Load {
 
     @Override
     public Window run(long nanos) {

@@ -11,7 +11,7 @@ import org.HdrHistogram.AtomicHistogram;
 import org.kingcobra.bench.load.internal.LoadFailedException;
 
 /** A load of clients that each keep a fixed number of requests in flight. */
-public final class Pipeline implements Load {
+public record Pipeline(Pipeline.Shape shape, Pipeline.Target target) implements Load {
     private static final long SILENCE_SECONDS_MAX = 60;
 
     /** The receiver of the requests. */
@@ -24,9 +24,6 @@ public final class Pipeline implements Load {
         CompletableFuture<?> send(int client);
     }
 
-    private final Shape shape;
-    private final Target target;
-
     /**
      * The shape of a load.
      *
@@ -37,11 +34,6 @@ public final class Pipeline implements Load {
             checkArgument(clients >= 1, "expected at least 1 client, got %s", clients);
             checkArgument(outstanding >= 1, "expected at least 1 outstanding request, got %s", outstanding);
         }
-    }
-
-    public Pipeline(Shape shape, Target target) {
-        this.shape = shape;
-        this.target = target;
     }
 
     @Override

@@ -15,16 +15,8 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
 
 /** Merit, notes on prices, and groups of sellers that deny one buyer. None of it has a consequence. */
-final class AdviceSection {
+record AdviceSection(CourtState court, KeyNames names) {
     private static final int SHOWN = 5;
-
-    private final CourtState court;
-    private final KeyNames names;
-
-    AdviceSection(CourtState court, KeyNames names) {
-        this.court = court;
-        this.names = names;
-    }
 
     Optional<Section> section() {
         List<Html> cards = Stream.of(merit(), notes(), obstructions())

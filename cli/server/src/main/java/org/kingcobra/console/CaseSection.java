@@ -9,17 +9,9 @@ import org.kingcobra.court.CourtCase;
 import org.kingcobra.court.Matter;
 
 /** The open cases, and the step that each waits for. */
-final class CaseSection {
+record CaseSection(CourtState court, KeyNames names) {
     private static final int SHOWN = 5;
     private static final List<String> COLUMNS = List.of("Case", "Accused", "Claimant", "Waits for");
-
-    private final CourtState court;
-    private final KeyNames names;
-
-    CaseSection(CourtState court, KeyNames names) {
-        this.court = court;
-        this.names = names;
-    }
 
     static String count(CourtState court) {
         return (isCut(court) ? "at least " : "") + Html.count(court.openCases().size(), "open case");

@@ -16,16 +16,7 @@ import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.RecentPayments;
 
 /** The page of any key: its money, its record with the court, and its cases and channels in the snapshot. */
-final class KeyPage {
-    private final Client client;
-    private final ConsoleSnapshot snapshot;
-    private final KeyNames names;
-
-    KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
-        this.client = client;
-        this.snapshot = snapshot;
-        this.names = names;
-    }
+record KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
 
     /** The payments are those before a number, or with 0 the newest. */
     Detail read(ClientId key, long before) {

@@ -16,19 +16,9 @@ import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.court.MemberRecord;
 
 /** The members, with integrity and availability in separate columns. */
-final class MemberSection {
+record MemberSection(CourtState court, KeyNames names, Instant now) {
     private static final int SHOWN = 12;
     private static final List<String> COLUMNS = List.of("Member", "Integrity", "Availability", "Bond");
-
-    private final CourtState court;
-    private final KeyNames names;
-    private final Instant now;
-
-    MemberSection(CourtState court, KeyNames names, Instant now) {
-        this.court = court;
-        this.names = names;
-        this.now = now;
-    }
 
     Section section() {
         List<MemberRecord> suspended = sorted(true);

@@ -19,16 +19,8 @@ import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
 
 /** The pages of a payment and of a coin. */
-final class MoneyPages {
+record MoneyPages(Client client, KeyNames names) {
     private static final int HOPS_SHOWN = 12;
-
-    private final Client client;
-    private final KeyNames names;
-
-    MoneyPages(Client client, KeyNames names) {
-        this.client = client;
-        this.names = names;
-    }
 
     Optional<Detail> payment(long number, Instant now) {
         return Lookups.find(client, new PaymentOf(number))

@@ -11,15 +11,9 @@ import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Supply;
 
 /** The supply of money, and the newest payments. */
-final class MoneySection {
+record MoneySection(KeyNames names) {
     private static final int SHOWN = 6;
     private static final List<String> COLUMNS = List.of("Payment", "From", "To", "Amount");
-
-    private final KeyNames names;
-
-    MoneySection(KeyNames names) {
-        this.names = names;
-    }
 
     Section section(MoneyState money) {
         Supply supply = money.supply();

@@ -21,20 +21,10 @@ import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 
 /** Finds names in the snapshot, and numbers in the group. It scans no record of the group. */
-final class SearchPage {
+record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
     static final int QUERY_MAX = 128;
     private static final int HITS_MAX = 50;
     private static final Pattern NUMBER = Pattern.compile("(payment|coin|case|verdict|) *#?([1-9]\\d{0,17})");
-
-    private final Client client;
-    private final ConsoleSnapshot snapshot;
-    private final KeyNames names;
-
-    SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
-        this.client = client;
-        this.snapshot = snapshot;
-        this.names = names;
-    }
 
     Detail read(String query) {
         String text = query.toLowerCase(Locale.ROOT);

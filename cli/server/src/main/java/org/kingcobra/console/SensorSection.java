@@ -21,20 +21,12 @@ import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.SensorRecord;
 
 /** The sensor channels: the agreed value, its last rounds, and each sensor's score. */
-final class SensorSection {
+record SensorSection(ServiceHealth health, KeyNames names) {
     private static final int SHOWN = 6;
     private static final List<String> COLUMNS = List.of("Channel", "Owner", "Last value", "Sensors");
 
     /** A channel can have 1,024 sensors. The overview shows this many, worst first. */
     private static final int SENSORS_MAX = 64;
-
-    private final ServiceHealth health;
-    private final KeyNames names;
-
-    SensorSection(ServiceHealth health, KeyNames names) {
-        this.health = health;
-        this.names = names;
-    }
 
     Section section(List<ChannelState> charted) {
         List<ChannelSummary> all = ImmutableList.sortedCopyOf(

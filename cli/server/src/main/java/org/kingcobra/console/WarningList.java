@@ -3,16 +3,8 @@ package org.kingcobra.console;
 import java.util.List;
 
 /** The warnings at the top of the overview. They have none of the colours of evidence, because they accuse nobody. */
-final class WarningList {
+record WarningList(ServiceHealth health, KeyNames names) {
     private static final int SHOWN = 2;
-
-    private final ServiceHealth health;
-    private final KeyNames names;
-
-    WarningList(ServiceHealth health, KeyNames names) {
-        this.health = health;
-        this.names = names;
-    }
 
     Html html() {
         return Html.of(

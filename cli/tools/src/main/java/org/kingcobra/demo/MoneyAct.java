@@ -13,23 +13,13 @@ import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 
 /** The members get their money and lock their bonds. Then each double spender pays with a coin that it moves away. */
-final class MoneyAct {
+record MoneyAct(Population population, ParticipantKeys participants, ServiceHost host) {
     static final long BOND = 100;
 
     /** The value of a double spender's slip. */
     static final long SLIP = 50;
 
     private static final int SPENDER_COINS = 6;
-
-    private final Population population;
-    private final ParticipantKeys participants;
-    private final ServiceHost host;
-
-    MoneyAct(Population population, ParticipantKeys participants, ServiceHost host) {
-        this.population = population;
-        this.participants = participants;
-        this.host = host;
-    }
 
     /** Each member can afford as many lost appeals as a rival brings. */
     void join() {

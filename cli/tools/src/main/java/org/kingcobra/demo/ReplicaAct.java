@@ -16,18 +16,8 @@ import org.kingcobra.shop.Inventory;
 import org.kingcobra.shop.TamperedInventory;
 
 /** An attacker restarts one replica with a tampered shop. A customer uses the shop, and does nothing else. */
-final class ReplicaAct {
+record ReplicaAct(int tampered, ReplicaGroup group, Client customer) {
     private static final String SHOP = "inventory";
-
-    private final int tampered;
-    private final ReplicaGroup group;
-    private final Client customer;
-
-    ReplicaAct(int tampered, ReplicaGroup group, Client customer) {
-        this.tampered = tampered;
-        this.group = group;
-        this.customer = customer;
-    }
 
     /** The services with the shop, as it was written or as the attacker has changed it. */
     static Mount[] withShop(List<Mount> services, boolean isTampered) {

@@ -6,28 +6,14 @@ import org.kingcobra.cli.fuse.RoundReader.Rules;
 import org.kingcobra.fusion.FusionParameters;
 
 /** Reads a file without fusing it, to find options that fit it. */
-final class DryRun {
+record DryRun(
+        ReadingsFile file,
+        FileProfile profile,
+        FusionParameters parameters,
+        Rules rules,
+        Optional<SensorRoster.Kind> roster) {
     /** A file with more readings is too slow to read once for each candidate interval. */
     private static final long TRIED_MAX = 2_000_000;
-
-    private final ReadingsFile file;
-    private final FileProfile profile;
-    private final FusionParameters parameters;
-    private final Rules rules;
-    private final Optional<SensorRoster.Kind> roster;
-
-    DryRun(
-            ReadingsFile file,
-            FileProfile profile,
-            FusionParameters parameters,
-            Rules rules,
-            Optional<SensorRoster.Kind> roster) {
-        this.roster = roster;
-        this.file = file;
-        this.profile = profile;
-        this.parameters = parameters;
-        this.rules = rules;
-    }
 
     /**
      * The shortest common interval in which enough sensors nearly always report. It is empty if the file's labels
