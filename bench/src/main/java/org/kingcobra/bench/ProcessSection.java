@@ -53,7 +53,6 @@ public final class ProcessSection implements Supplier<List<Mount>> {
 
     /** Loopback TLS beside an embedded group. Without fsync, only the latency is measured. */
     static List<BenchRow> tls(BenchRun benchRun, Class<?> server, Durability durability, int payloadBytes) {
-
         try (TemporaryFolder folder = TemporaryFolder.create();
                 ReplicaGroup embedded = Replicas.embedded(
                         BenchRun.REPLICAS,
@@ -63,7 +62,6 @@ public final class ProcessSection implements Supplier<List<Mount>> {
             benchRun.report("starting four processes");
             var unused = processes.startAll();
             List<BenchRow> rows = new ArrayList<>();
-
             List<MeasuredSystem> near = systems("embedded-", durability, payloadBytes, embedded::client);
             List<MeasuredSystem> far =
                     systems("tls-", durability, payloadBytes, identity -> processes.client(identity, BenchRun.CLIENT));

@@ -29,7 +29,12 @@ public final class BenchJvm implements AutoCloseable {
     private final Thread onInterrupt = new Thread(this::end, "bench-cleanup");
     private boolean hasFailed;
 
-    /** Starts another program of the harness, which calls {@link BenchJvmMain#serve}. */
+    /**
+     * Starts the JVM. It runs the harness of this build.
+     *
+     * @param classPath of the system
+     * @param main a program of the harness, which calls {@link BenchJvmMain#serve}
+     */
     public BenchJvm(String classPath, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -17,7 +17,6 @@ final class PeerSettings {
     private final OneKey keys = new OneKey();
 
     PeerSettings(HostsConfig hosts) {
-
         this.hosts = hosts;
     }
 

@@ -27,7 +27,6 @@ public record CurveChart(
         List<Double> xTicks,
         String yCaption,
         boolean isTimeSeries) {
-
     private static final int LEGEND_WIDTH = 24;
     private static final int CHARACTER_WIDTH = 7;
 
