@@ -25,7 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.kingcobra.bft.ClientException;
@@ -77,7 +77,6 @@ import org.kingcobra.bft.internal.util.wire.BootRecord;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkHistory;
-import org.kingcobra.bft.internal.util.wire.LinkWitness;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Address;
@@ -394,46 +393,14 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
     }
 
-    /**
-     * Queues an event of the event loop, which must not wait for the disk. A stop holds the lock while it hands the lead
-     * over, and a waiting event would hold up the peers' frames meanwhile.
-     */
-    private void stepSoon(LongConsumer event) {
+    /** A stop holds the lock while it hands the lead over, and a waiting event would hold up the peers' frames meanwhile. */
+    @Override
+    public void stepSoon(ObjLongConsumer<Startup> event) {
         bootWork.execute(() -> {
             if (!isStopping.get()) {
-                step(() -> event.accept(RunningReplica.nowMicros()));
+                step(() -> event.accept(startup, RunningReplica.nowMicros()));
             }
         });
-    }
-
-    @Override
-    public void linked(int peer) {
-        stepSoon(nowMicros -> startup.onLinked(peer));
-    }
-
-    @Override
-    public void unlinked(int peer) {
-        stepSoon(nowMicros -> startup.onUnlinked(peer));
-    }
-
-    @Override
-    public void witness(int replicaId, ClientId key, ByteString token) {
-        stepSoon(nowMicros -> startup.onToken(replicaId, key, token, nowMicros));
-    }
-
-    @Override
-    public void hear(int replicaId, LinkWitness answer) {
-        stepSoon(nowMicros -> startup.onWitness(replicaId, answer, nowMicros));
-    }
-
-    @Override
-    public void onHistory(int peer, LinkHistory announcement) {
-        stepSoon(nowMicros -> startup.onAnnouncement(peer, announcement, nowMicros));
-    }
-
-    @Override
-    public void onBootstrap(int peer, ByteString message) {
-        stepSoon(nowMicros -> startup.onBootstrap(peer, message, nowMicros));
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -23,6 +24,7 @@ import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.node.replica.BootToken;
 import org.kingcobra.bft.internal.node.replica.BootstrapProof;
 import org.kingcobra.bft.internal.node.replica.ReplicaNode;
+import org.kingcobra.bft.internal.node.replica.Startup;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.GroupClient;
@@ -60,21 +62,11 @@ import org.kingcobra.bft.status.Split;
 final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     /** The callbacks to the process around the replica. No method may block. */
     interface Owner {
-        /** A link to a peer has opened. */
-        void linked(int peer);
-
-        /** A peer has sent its boot token. */
-        void witness(int replicaId, ClientId key, ByteString token);
-
-        /** A peer has answered this replica's boot token. */
-        void hear(int replicaId, LinkWitness answer);
-
-        void onHistory(int peer, LinkHistory announcement);
-
-        /** A message of the replicas that bootstrap a history. */
-        void onBootstrap(int peer, ByteString message);
-
-        void unlinked(int peer);
+        /**
+         * Queues an event for the start-up, which gets the time of its step in microseconds. The event loop must not wait for
+         * the disk.
+         */
+        void stepSoon(ObjLongConsumer<Startup> event);
 
         /** Empty until the replica has bootstrapped or joined one. */
         Optional<Digest> historyId();
@@ -256,7 +248,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                     FrameKind.CHAIN_HEAD, LinkCodec.encode(replica.monitor().lastHead()));
         }
         connection.send(FrameKind.HEARTBEAT, progress());
-        owner.linked(replicaId);
+        owner.stepSoon((startup, nowMicros) -> startup.onLinked(replicaId));
         replica.linked(replicaId);
         restore(replicaId);
     }
@@ -264,7 +256,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     @Override
     public void unlinked(int replicaId) {
         replica.unlinked(replicaId);
-        owner.unlinked(replicaId);
+        owner.stepSoon((startup, nowMicros) -> startup.onUnlinked(replicaId));
     }
 
     /** The replica's thread limits and charges the frames that it gets. All others are limited and charged here. */
@@ -314,18 +306,22 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     private void handle(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         switch (kind) {
-            case BOOT_TOKEN ->
-                owner.witness(
-                        replicaId,
-                        requireNonNull(routes().get(replicaId)).key(),
-                        LinkCodec.sized(payload, BootToken.BYTES));
-            case WITNESS -> owner.hear(replicaId, BoundedProtoParser.parse(LinkWitness.getDefaultInstance(), payload));
-            case HISTORY ->
-                owner.onHistory(
-                        replicaId,
-                        BoundedProtoParser.parse(
-                                LinkHistory.getDefaultInstance(), LinkCodec.atMost(payload, HISTORY_BYTES_MAX)));
-            case BOOTSTRAP -> owner.onBootstrap(replicaId, payload);
+            case BOOT_TOKEN -> {
+                ClientId key = requireNonNull(routes().get(replicaId)).key();
+                ByteString token = LinkCodec.sized(payload, BootToken.BYTES);
+                owner.stepSoon((startup, nowMicros) -> startup.onToken(replicaId, key, token, nowMicros));
+            }
+            case WITNESS -> {
+                LinkWitness answer = BoundedProtoParser.parse(LinkWitness.getDefaultInstance(), payload);
+                owner.stepSoon((startup, nowMicros) -> startup.onWitness(replicaId, answer, nowMicros));
+            }
+            case HISTORY -> {
+                LinkHistory announced = BoundedProtoParser.parse(
+                        LinkHistory.getDefaultInstance(), LinkCodec.atMost(payload, HISTORY_BYTES_MAX));
+                owner.stepSoon((startup, nowMicros) -> startup.onAnnouncement(replicaId, announced, nowMicros));
+            }
+            case BOOTSTRAP ->
+                owner.stepSoon((startup, nowMicros) -> startup.onBootstrap(replicaId, payload, nowMicros));
             default -> {
                 if (isInOwnHistory(replicaId)) {
                     fromPeer(replicaId, kind, payload);
