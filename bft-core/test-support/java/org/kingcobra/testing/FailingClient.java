@@ -4,9 +4,8 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.GroupClosedException;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.runtime.observe.ForwardingClient;
+import org.kingcobra.bft.internal.runtime.ForwardingClient;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -59,10 +58,5 @@ public final class FailingClient extends ForwardingClient {
     @Override
     public CompletableFuture<Reply> submitRead(int service, ByteString query) {
         return delegate.submitRead(service, query);
-    }
-
-    @Override
-    public CompletableFuture<Reply> retry(OperationId operation) {
-        return delegate.retry(operation);
     }
 }

@@ -11,8 +11,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.internal.execution.typed.Explain;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
-import org.kingcobra.bft.internal.runtime.observe.ForwardingClient;
-import org.kingcobra.bft.model.OperationId;
+import org.kingcobra.bft.internal.runtime.ForwardingClient;
 
 /** A client for one verb of the command line. It gathers a receipt for each call, and keeps that of the last one. */
 public final class ReceiptRecorder extends ForwardingClient {
@@ -76,10 +75,5 @@ public final class ReceiptRecorder extends ForwardingClient {
             obstacle = String.valueOf(e.getMessage());
             return e.reply();
         }
-    }
-
-    @Override
-    public CompletableFuture<Reply> retry(OperationId operation) {
-        return delegate.retry(operation);
     }
 }

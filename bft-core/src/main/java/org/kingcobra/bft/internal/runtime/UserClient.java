@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -19,16 +18,12 @@ import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
-import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
 import org.kingcobra.bft.internal.node.client.ClientCore;
 import org.kingcobra.bft.internal.node.client.UserNumbers;
 import org.kingcobra.bft.internal.node.client.UserNumbers.Ticket;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.model.OperationId;
-import org.kingcobra.bft.status.ReplicaFault;
 
 /**
  * The result of {@link Client#as}: it wraps each call in a {@link UserRequest}, and hands that to the portal's client.
@@ -36,7 +31,7 @@ import org.kingcobra.bft.status.ReplicaFault;
  * <p>The user signs on the caller's thread and under no lock, so a slow signer delays no other user. If the group finds a request
  * expired, that request has not run, and the user signs it again.
  */
-public class UserClient implements UntypedClient, Relay.Source {
+public class UserClient extends ForwardingClient implements Relay.Source {
     private static final int SIGNATURES_PER_CALL_MAX = 4;
 
     /**
@@ -47,12 +42,11 @@ public class UserClient implements UntypedClient, Relay.Source {
     public record Portal(
             Client client, long instance, UserNumbers numbers, LongSupplier freshNumber, LongSupplier agreedMicros) {}
 
-    private final UntypedClient delegate;
     private final Portal portal;
     private final Identity user;
 
     public UserClient(Portal portal, Identity user) {
-        this.delegate = UntypedClient.untyped(portal.client());
+        super(portal.client());
         this.portal = portal;
         this.user = requireNonNull(user);
     }
@@ -99,11 +93,6 @@ public class UserClient implements UntypedClient, Relay.Source {
     }
 
     @Override
-    public CompletableFuture<Reply> retry(OperationId operation) {
-        return delegate.retry(operation);
-    }
-
-    @Override
     public Optional<ByteString> renewReceipt(ByteString file) throws InterruptedException {
         return delegate.renewReceipt(file);
     }
@@ -114,34 +103,20 @@ public class UserClient implements UntypedClient, Relay.Source {
                 "replicas send hints only to the key of a connection: read this user's events with an EventFollower");
     }
 
+    /** Replicas send hints only to the key of a connection. */
+    @Override
+    public Subscription onHint(String topic, Runnable task) {
+        return () -> {};
+    }
+
     @Override
     public Client as(Identity other) {
         return delegate.as(other);
     }
 
     @Override
-    public Digest groupId() {
-        return delegate.groupId();
-    }
-
-    @Override
     public Relay relay() {
         return Relay.of(delegate);
-    }
-
-    @Override
-    public void awaitConnected() {
-        delegate.awaitConnected();
-    }
-
-    @Override
-    public boolean isGroupOverloaded() {
-        return delegate.isGroupOverloaded();
-    }
-
-    @Override
-    public List<ReplicaFault> faults() {
-        return delegate.faults();
     }
 
     /** The connections belong to the portal. */

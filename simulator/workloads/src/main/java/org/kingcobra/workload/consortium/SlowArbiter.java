@@ -7,9 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.runtime.observe.ForwardingClient;
+import org.kingcobra.bft.internal.runtime.ForwardingClient;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.Judge;
 
@@ -71,10 +70,5 @@ final class SlowArbiter extends ForwardingClient {
     @Override
     public Reply execute(int service, ByteString payload) {
         throw new UnsupportedOperationException("a simulated program must not block");
-    }
-
-    @Override
-    public CompletableFuture<Reply> retry(OperationId operation) {
-        return delegate.retry(operation);
     }
 }

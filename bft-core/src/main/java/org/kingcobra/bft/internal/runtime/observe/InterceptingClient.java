@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.runtime.ForwardingClient;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.OperationId;

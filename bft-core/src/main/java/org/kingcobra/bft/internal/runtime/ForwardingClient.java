@@ -1,11 +1,14 @@
-package org.kingcobra.bft.internal.runtime.observe;
+package org.kingcobra.bft.internal.runtime;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.UntypedClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.status.ReplicaFault;
 
 /** The base of a client that decorates another. It forwards all but commands and queries, which its subclass sends. */
@@ -24,6 +27,11 @@ public abstract class ForwardingClient implements UntypedClient {
     @Override
     public Subscription onHint(String topic, Runnable task) {
         return delegate.onHint(topic, task);
+    }
+
+    @Override
+    public CompletableFuture<Reply> retry(OperationId operation) {
+        return delegate.retry(operation);
     }
 
     @Override
