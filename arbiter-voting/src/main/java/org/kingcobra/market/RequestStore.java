@@ -157,6 +157,6 @@ final class RequestStore {
     private static int floorNumber(RequestId id) {
         Digest node =
                 Digest.hasher().add(id.buyer().key()).add(id.message().node()).digest();
-        return Math.floorMod(node.bytes().asReadOnlyByteBuffer().getLong(), MarketLimits.FLOORS);
+        return Math.floorMod(node.prefix(), MarketLimits.FLOORS);
     }
 }

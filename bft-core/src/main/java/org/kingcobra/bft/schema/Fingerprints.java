@@ -70,11 +70,7 @@ final class Fingerprints {
 
     private int hash(Integer change) {
         return plain.computeIfAbsent(
-                change,
-                version -> digest(version, /* hasMarks= */ false)
-                        .bytes()
-                        .asReadOnlyByteBuffer()
-                        .getInt());
+                change, version -> (int) (digest(version, /* hasMarks= */ false).prefix() >> Integer.SIZE));
     }
 
     private Digest digest(int version, boolean hasMarks) {

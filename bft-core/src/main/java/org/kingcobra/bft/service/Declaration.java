@@ -37,9 +37,7 @@ public record Declaration(Kind kind, String name, int since, RecordCodec<?> type
                 .add(type.fingerprint(version))
                 .add(result.map(codec -> codec.fingerprint(version)).orElse(Digest.ZERO))
                 .digest()
-                .bytes()
-                .asReadOnlyByteBuffer()
-                .getLong();
+                .prefix();
     }
 
     /** The newest version that this declaration or its types name. */

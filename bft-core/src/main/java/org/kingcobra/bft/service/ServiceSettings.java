@@ -37,7 +37,7 @@ final class ServiceSettings {
     }
 
     private void put(String name, int since, Object value) {
-        Long hash = prefixOf(hashOf(value, since));
+        Long hash = hashOf(value, since).prefix();
         Long other = versions("setting " + name).putIfAbsent(since, hash);
         checkArgument(
                 other == null || other.equals(hash),
@@ -78,12 +78,9 @@ final class ServiceSettings {
     /** Adds a value or entry that the constructor has written. The order does not count, and neither does a zero value. */
     void fill(String collection, int since, ByteString bytes) {
         if (!bytes.isEmpty()) {
-            versions("first contents of " + collection).merge(since, prefixOf(Digest.of(bytes)), Long::sum);
+            versions("first contents of " + collection)
+                    .merge(since, Digest.of(bytes).prefix(), Long::sum);
         }
-    }
-
-    private static long prefixOf(Digest hash) {
-        return hash.bytes().asReadOnlyByteBuffer().getLong();
     }
 
     private NavigableMap<Integer, Long> versions(String name) {

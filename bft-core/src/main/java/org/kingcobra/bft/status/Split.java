@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
@@ -45,11 +44,6 @@ public record Split(long batch, boolean isExact, boolean isOfStates, List<List<I
     public record Trace(Map<Long, Long> heads, Map<Long, Long> states) {
         /** The trace of a replica without a checkpoint or a difference. */
         public static final Trace NONE = new Trace(ImmutableMap.of(), ImmutableMap.of());
-
-        /** The part of a digest that a trace holds. */
-        public static long prefixOf(Digest digest) {
-            return digest.bytes().asReadOnlyByteBuffer().getLong();
-        }
     }
 
     /** A faulty replica can claim an earlier difference, so one that the service must have caused comes first. */
@@ -58,7 +52,7 @@ public record Split(long batch, boolean isExact, boolean isOfStates, List<List<I
         Table<Long, Integer, Long> states = TreeBasedTable.create();
         voters.forEach((id, report) -> {
             heads.column(id).putAll(report.trace().heads());
-            heads.put(report.sequence(), id, Trace.prefixOf(report.chainHead()));
+            heads.put(report.sequence(), id, report.chainHead().prefix());
             states.column(id).putAll(report.trace().states());
         });
         List<Split> all = Stream.concat(

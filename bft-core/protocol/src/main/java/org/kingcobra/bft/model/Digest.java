@@ -99,6 +99,16 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         return toString().substring(0, 8);
     }
 
+    /**
+     * Returns a part of the hash, for fingerprints and seeds.
+     *
+     * @return the first eight bytes, in big-endian order
+     */
+    @API(status = API.Status.INTERNAL)
+    public long prefix() {
+        return bytes.asReadOnlyByteBuffer().getLong();
+    }
+
     @Override
     public int compareTo(Digest other) {
         return ByteStrings.compare(bytes, other.bytes);

@@ -76,13 +76,7 @@ final class BatchFingerprints implements ReplicatedCollection {
     }
 
     private static long fingerprint(ByteString chainHead, ByteString root) {
-        return Digest.hasher()
-                .add(chainHead)
-                .add(root)
-                .digest()
-                .bytes()
-                .asReadOnlyByteBuffer()
-                .getLong();
+        return Digest.hasher().add(chainHead).add(root).digest().prefix();
     }
 
     @Override

@@ -397,8 +397,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private static Map<Long, Long> withState(Map<Long, Long> earlier, Message.Checkpoint checkpoint) {
         TreeMap<Long, Long> states = new TreeMap<>(earlier);
         states.put(
-                checkpoint.vote().slot().sequence(),
-                Split.Trace.prefixOf(checkpoint.vote().digest()));
+                checkpoint.vote().slot().sequence(), checkpoint.vote().digest().prefix());
         return ImmutableSortedMap.copyOf(Iterables.limit(states.descendingMap().entrySet(), STATES_KEPT));
     }
 
@@ -499,7 +498,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
                     Stream.of(heads)
                             .distinct()
                             .collect(ImmutableMap.toImmutableMap(
-                                    ChainHead::sequence, each -> Split.Trace.prefixOf(each.head()))),
+                                    ChainHead::sequence, each -> each.head().prefix())),
                     trace.states());
         } else if (differing == 0) {
             trace = new Split.Trace(Map.of(), trace.states());

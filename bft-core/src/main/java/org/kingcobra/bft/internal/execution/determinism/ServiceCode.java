@@ -26,6 +26,6 @@ public record ServiceCode(String service, int version, SortedMap<String, Long> h
     }
 
     static long hash(ByteString bytes) {
-        return Digest.of(bytes).bytes().asReadOnlyByteBuffer().getLong();
+        return Digest.of(bytes).prefix();
     }
 }

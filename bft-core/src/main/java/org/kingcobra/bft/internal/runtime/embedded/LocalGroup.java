@@ -229,9 +229,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
                 .add(firstNumber)
                 .add(instancesOpened.incrementAndGet())
                 .digest()
-                .bytes()
-                .asReadOnlyByteBuffer()
-                .getLong();
+                .prefix();
     }
 
     /** The client through which a replica sends its own commands. */

@@ -76,12 +76,7 @@ final class ContentChunker {
     private static long[] gear() {
         long[] numbers = new long[1 << Byte.SIZE];
         for (int value = 0; value < numbers.length; value++) {
-            numbers[value] = Digest.hasher()
-                    .add(value)
-                    .digest()
-                    .bytes()
-                    .asReadOnlyByteBuffer()
-                    .getLong();
+            numbers[value] = Digest.hasher().add(value).digest().prefix();
         }
         return numbers;
     }

@@ -210,7 +210,7 @@ public final class EntryPages<K extends Comparable<K>, V> {
     }
 
     private long hash(K key) {
-        return Digest.of(entries.encodeKey(key)).bytes().asReadOnlyByteBuffer().getLong();
+        return Digest.of(entries.encodeKey(key)).prefix();
     }
 
     private Leaf<K, V> leafOf(long hash) {
