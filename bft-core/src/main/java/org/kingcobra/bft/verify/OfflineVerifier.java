@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchValidation;
@@ -86,7 +86,7 @@ public final class OfflineVerifier {
         try {
             SignedReply reply = SignedReply.parseFrom(signedReply);
             Attestation attested = Attestation.parseFrom(reply.getAttestation());
-            return withEachKey(reply, keys -> verified(reply, keys))
+            return withEachKey(signedReply, this::verified)
                     .map(signed -> new AttestedBatch(
                             signed.replica(),
                             signed.sequence(),
@@ -99,27 +99,18 @@ public final class OfflineVerifier {
 
     /** The replica that signed a malformed reply, which proves it faulty; empty for all other bytes. */
     public Optional<Integer> signerOfNonsense(ByteString signedReply) {
-        try {
-            SignedReply reply = SignedReply.parseFrom(signedReply);
-            return withEachKey(reply, keys -> SignedReplies.signerOfNonsense(reply, chain.groupId(), keys, signatures));
-        } catch (InvalidProtocolBufferException e) {
-            return Optional.empty();
-        }
+        return withEachKey(
+                signedReply, (reply, keys) -> SignedReplies.signerOfNonsense(reply, chain.groupId(), keys, signatures));
     }
 
     /** The key that signed a reply. Blame this key, because its replica id may belong to another key by now. */
     public Optional<ClientId> signer(ByteString signedReply) {
-        try {
-            SignedReply reply = SignedReply.parseFrom(signedReply);
-            return withEachKey(
-                    reply,
-                    keys -> verified(reply, keys)
-                            .map(SignedReplies.Verified::replica)
-                            .or(() -> SignedReplies.signerOfNonsense(reply, chain.groupId(), keys, signatures))
-                            .flatMap(keys::key));
-        } catch (InvalidProtocolBufferException e) {
-            return Optional.empty();
-        }
+        return withEachKey(
+                signedReply,
+                (reply, keys) -> verified(reply, keys)
+                        .map(SignedReplies.Verified::replica)
+                        .or(() -> SignedReplies.signerOfNonsense(reply, chain.groupId(), keys, signatures))
+                        .flatMap(keys::key));
     }
 
     /**
@@ -136,13 +127,18 @@ public final class OfflineVerifier {
     }
 
     /** Tries each key of the replica id that the reply names once, newest first. */
-    private <T> Optional<T> withEachKey(SignedReply reply, Function<Configuration, Optional<T>> check)
-            throws InvalidProtocolBufferException {
-        int replicaId = Attestation.parseFrom(reply.getAttestation()).getReplica();
-        Set<ClientId> tried = new TreeSet<>();
-        return chain.newestFirst()
-                .filter(keys -> keys.key(replicaId).filter(tried::add).isPresent())
-                .flatMap(keys -> check.apply(keys).stream())
-                .findFirst();
+    private <T> Optional<T> withEachKey(
+            ByteString signedReply, BiFunction<SignedReply, Configuration, Optional<T>> check) {
+        try {
+            SignedReply reply = SignedReply.parseFrom(signedReply);
+            int replicaId = Attestation.parseFrom(reply.getAttestation()).getReplica();
+            Set<ClientId> tried = new TreeSet<>();
+            return chain.newestFirst()
+                    .filter(keys -> keys.key(replicaId).filter(tried::add).isPresent())
+                    .flatMap(keys -> check.apply(reply, keys).stream())
+                    .findFirst();
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -196,17 +196,11 @@ final class ProofCheck {
 
     /** The query within an ordered read. */
     private static Optional<RequestedOperation> query(RequestedOperation asked) {
-        try {
-            return Optional.of(
-                            asked.service() == CoreCommands.TAG
-                                    ? BoundedProtoParser.parse(CoreCommandProto.getDefaultInstance(), asked.payload())
-                                    : CoreCommandProto.getDefaultInstance())
-                    .filter(CoreCommandProto::hasRead)
-                    .map(CoreCommandProto::getRead)
-                    .map(read -> new RequestedOperation(read.getService(), read.getQuery()));
-        } catch (InvalidProtocolBufferException e) {
-            return Optional.empty(); // The group has answered these bytes, so they are shown as they are.
-        }
+        // The group has answered these bytes, so malformed ones are shown as they are.
+        return BoundedProtoParser.tryParse(CoreCommandProto.getDefaultInstance(), asked.payload())
+                .filter(command -> asked.service() == CoreCommands.TAG && command.hasRead())
+                .map(CoreCommandProto::getRead)
+                .map(read -> new RequestedOperation(read.getService(), read.getQuery()));
     }
 
     /** Finds the newest configuration in which all these keys vote and are a quorum. */

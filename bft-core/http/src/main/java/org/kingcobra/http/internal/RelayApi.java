@@ -6,7 +6,6 @@ import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import com.google.common.util.concurrent.UncheckedExecutionException;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -40,7 +39,6 @@ import org.kingcobra.bft.internal.runtime.observe.RequestLabels.ClaimedName;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.util.wire.LinkRelayReply;
-import org.kingcobra.bft.internal.util.wire.OrderedRead;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.ApiSchema;
 
@@ -147,13 +145,10 @@ public final class RelayApi extends GatewayApi {
         if (operation.service() != CoreCommands.TAG) {
             return ClaimedName.of(operation.service(), operation.payload()).name();
         }
-        try {
-            OrderedRead read = BoundedProtoParser.parse(CoreCommandProto.getDefaultInstance(), operation.payload())
-                    .getRead();
-            return ClaimedName.of(read.getService(), read.getQuery()).name();
-        } catch (InvalidProtocolBufferException e) {
-            return "";
-        }
+        return BoundedProtoParser.tryParse(CoreCommandProto.getDefaultInstance(), operation.payload())
+                .map(CoreCommandProto::getRead)
+                .map(read -> ClaimedName.of(read.getService(), read.getQuery()).name())
+                .orElse("");
     }
 
     private Envelope accepted(ByteString body) throws HttpProblem {
@@ -180,15 +175,12 @@ public final class RelayApi extends GatewayApi {
                     .map(once -> isServed(once.service(), once.payload()))
                     .orElseGet(() -> isServed(operation.service(), operation.payload()));
         }
-        try {
-            CoreCommandProto command =
-                    BoundedProtoParser.parse(CoreCommandProto.getDefaultInstance(), operation.payload());
-            return command.hasMembershipStatus()
-                    || isServed(
-                            command.getRead().getService(), command.getRead().getQuery());
-        } catch (InvalidProtocolBufferException e) {
-            return false;
-        }
+        return BoundedProtoParser.tryParse(CoreCommandProto.getDefaultInstance(), operation.payload())
+                .filter(command -> command.hasMembershipStatus()
+                        || isServed(
+                                command.getRead().getService(),
+                                command.getRead().getQuery()))
+                .isPresent();
     }
 
     private boolean isServed(int tag, ByteString payload) {

@@ -118,35 +118,20 @@ public final class SignedReplies {
      */
     public static Optional<Integer> signerOfNonsense(
             SignedReply reply, Digest group, Configuration keys, SignatureCheck scheme) {
-        try {
-            Attestation attestation = attestationOf(reply);
-            int replica = attestation.getReplica();
-            boolean isOfTheGroup = attestation.getGroup().equals(group.bytes())
-                    && keys.key(replica).isPresent();
-            boolean isNonsense =
-                    !isPossible(attestation) || (leadsTo(attestation, reply) && !isReplyOrEvent(reply.getLeaf()));
-            return isOfTheGroup
-                            && isNonsense
-                            && isSigned(attestation, reply, keys.key(replica).orElseThrow(), scheme)
-                    ? Optional.of(replica)
-                    : Optional.empty();
-        } catch (InvalidProtocolBufferException e) {
-            return Optional.empty(); // The reply names no replica.
-        }
+        return claimedAttestation(reply)
+                .filter(batch -> !isPossible(batch) || (leadsTo(batch, reply) && !isReplyOrEvent(reply.getLeaf())))
+                .flatMap(batch -> signedAttestation(reply, group, keys, scheme))
+                .map(Attestation::getReplica);
     }
 
     /** The statement about a batch that a member has signed in this reply. The leaf and its path are not checked. */
     static Optional<Attestation> signedAttestation(
             SignedReply reply, Digest group, Configuration keys, SignatureCheck scheme) {
-        try {
-            Attestation attestation = attestationOf(reply);
-            return keys.key(attestation.getReplica())
-                    .filter(key ->
-                            attestation.getGroup().equals(group.bytes()) && isSigned(attestation, reply, key, scheme))
-                    .map(key -> attestation);
-        } catch (InvalidProtocolBufferException e) {
-            return Optional.empty();
-        }
+        return claimedAttestation(reply)
+                .filter(batch -> batch.getGroup().equals(group.bytes()))
+                .filter(batch -> keys.key(batch.getReplica())
+                        .filter(key -> isSigned(batch, reply, key, scheme))
+                        .isPresent());
     }
 
     /** The part of a reply that {@link #signedAttestation} needs, which has about 250 bytes. */
@@ -161,14 +146,14 @@ public final class SignedReplies {
      * The batch that an answer names, unless that is impossible or of another history. The signature is not checked.
      */
     public static OptionalLong batchIn(Digest group, Digest historyId, SignedReply reply) {
-        try {
-            Attestation batch = attestationOf(reply);
-            return isPossible(batch) && batch.getHistory().equals(encode(group, historyId))
-                    ? OptionalLong.of(batch.getSequence())
-                    : OptionalLong.empty();
-        } catch (InvalidProtocolBufferException e) {
-            return OptionalLong.empty();
-        }
+        return claimedAttestation(reply)
+                .filter(batch -> isPossible(batch) && batch.getHistory().equals(encode(group, historyId)))
+                .map(batch -> OptionalLong.of(batch.getSequence()))
+                .orElse(OptionalLong.empty());
+    }
+
+    private static Optional<Attestation> claimedAttestation(SignedReply reply) {
+        return BoundedProtoParser.tryParse(Attestation.getDefaultInstance(), reply.getAttestation());
     }
 
     private static ByteString encode(Digest group, Digest historyId) {

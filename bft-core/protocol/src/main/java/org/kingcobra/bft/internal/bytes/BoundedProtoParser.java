@@ -9,6 +9,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Parses protocol buffers from untrusted senders, with memory in proportion to their length. */
 public final class BoundedProtoParser {
@@ -32,6 +33,15 @@ public final class BoundedProtoParser {
      */
     public static <M extends Message> M parse(M type, ByteString bytes) throws InvalidProtocolBufferException {
         return parseExactly(type, bounded(type, bytes));
+    }
+
+    /** As {@link #parse(Message, ByteString)}; empty if that throws. */
+    public static <M extends Message> Optional<M> tryParse(M type, ByteString bytes) {
+        try {
+            return Optional.of(parse(type, bytes));
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
     }
 
     /** As {@link #parse(Message, ByteString)}, for a message that never needs more than this many fields. */

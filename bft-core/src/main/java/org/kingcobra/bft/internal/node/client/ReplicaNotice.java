@@ -1,7 +1,6 @@
 package org.kingcobra.bft.internal.node.client;
 
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.util.Optional;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.execution.BatchValidation.SpentEnvelope;
@@ -30,18 +29,13 @@ public sealed interface ReplicaNotice {
     record Busy(ClientInstance client, long firstOperation, String reason) implements ReplicaNotice {
         /** The notice for the client that the envelope names; empty if it names none. Checks no signature. */
         public static Optional<Busy> of(ByteString envelope, String reason) {
-            try {
-                SignedEnvelope signed = BoundedProtoParser.parse(SignedEnvelope.getDefaultInstance(), envelope);
-                EnvelopeBody body = BoundedProtoParser.parse(EnvelopeBody.getDefaultInstance(), signed.getBody());
-                return body.getClient().size() == ClientId.BYTES
-                        ? Optional.of(new Busy(
-                                new ClientInstance(new ClientId(body.getClient()), body.getInstance()),
-                                body.getFirstOperation(),
-                                reason))
-                        : Optional.empty();
-            } catch (IOException e) {
-                return Optional.empty();
-            }
+            return BoundedProtoParser.tryParse(SignedEnvelope.getDefaultInstance(), envelope)
+                    .flatMap(signed -> BoundedProtoParser.tryParse(EnvelopeBody.getDefaultInstance(), signed.getBody()))
+                    .filter(body -> body.getClient().size() == ClientId.BYTES)
+                    .map(body -> new Busy(
+                            new ClientInstance(new ClientId(body.getClient()), body.getInstance()),
+                            body.getFirstOperation(),
+                            reason));
         }
     }
 }
