@@ -5,7 +5,6 @@ import bftsmart.clientsmanagement.RequestList;
 import bftsmart.communication.ServerCommunicationSystem;
 import bftsmart.tom.core.TOMLayer;
 import bftsmart.tom.core.messages.TOMMessage;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +49,6 @@ final class ArtifactPool extends ClientsManager {
     private final Limits limits;
     private final Predicate<byte[]> admits;
     private final NeverStuckLock unlockable = new NeverStuckLock();
-    private final ReentrantLock lock = new ReentrantLock();
     private final LinkedHashMap<EnvelopeId, TOMMessage> waiting = new LinkedHashMap<>();
     private final LinkedHashMap<EnvelopeId, Long> orderedAtNanos = new LinkedHashMap<>();
     private long waitingBytes;
@@ -79,8 +77,7 @@ final class ArtifactPool extends ClientsManager {
         if (envelope == null || envelope.length == 0 || !isNewAndFits(id, envelope.length) || !admits.test(envelope)) {
             return false;
         }
-        lock.lock();
-        try {
+        synchronized (this) {
             if (orderedAtNanos.containsKey(id) || waiting.putIfAbsent(id, request) != null) {
                 return false;
             }
@@ -88,32 +85,22 @@ final class ArtifactPool extends ClientsManager {
             request.alreadyProposed = false;
             waitingBytes += memoryBytes(envelope.length);
             return true;
-        } finally {
-            lock.unlock();
         }
     }
 
     /** Lets an ordered request be submitted again at once. */
-    void forgetOrdered(EnvelopeId id) {
-        lock.lock();
-        try {
-            orderedAtNanos.remove(id);
-        } finally {
-            lock.unlock();
-        }
+    synchronized void forgetOrdered(EnvelopeId id) {
+        orderedAtNanos.remove(id);
     }
 
     /** Whether the request is new and fits. This runs before the costly signature check. */
     private boolean isNewAndFits(EnvelopeId id, int bytes) {
         long now = replica.nanoClock().getAsLong();
-        lock.lock();
-        try {
+        synchronized (this) {
             forgetOrderedLongBefore(now); // Otherwise a retry would wait until other requests are ordered.
             return !waiting.containsKey(id)
                     && !orderedAtNanos.containsKey(id)
                     && (waiting.isEmpty() || waitingBytes + memoryBytes(bytes) <= limits.waitingBytes());
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -122,22 +109,16 @@ final class ArtifactPool extends ClientsManager {
     }
 
     /** Whether exactly these bytes were admitted on arrival. */
-    boolean knows(ArtifactBatch.Slice slice) {
-        lock.lock();
-        try {
-            TOMMessage request = waiting.get(slice.id());
-            return request != null && slice.holds(request.getContent());
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean knows(ArtifactBatch.Slice slice) {
+        TOMMessage request = waiting.get(slice.id());
+        return request != null && slice.holds(request.getContent());
     }
 
     /** The next batch, oldest first; never empty, since the artifact can decide no empty batch. */
     @Override
     public RequestList getPendingRequests() {
         RequestList batch = new RequestList();
-        lock.lock();
-        try {
+        synchronized (this) {
             long bytes = 0;
             for (TOMMessage request : waiting.values()) {
                 if (request.alreadyProposed) {
@@ -151,8 +132,6 @@ final class ArtifactPool extends ClientsManager {
                 proposed++;
                 batch.addLast(request);
             }
-        } finally {
-            lock.unlock();
         }
         if (batch.isEmpty()) {
             batch.addLast(Request.NO_OP.message());
@@ -165,13 +144,8 @@ final class ArtifactPool extends ClientsManager {
      * decided requests again. So the answer is no until {@link #requestsOrdered} wakes the proposer.
      */
     @Override
-    public boolean havePendingRequests() {
-        lock.lock();
-        try {
-            return decisions > replica.lastDecided().getAsInt() && waiting.size() > proposed;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized boolean havePendingRequests() {
+        return decisions > replica.lastDecided().getAsInt() && waiting.size() > proposed;
     }
 
     /**
@@ -182,8 +156,7 @@ final class ArtifactPool extends ClientsManager {
     public void requestsOrdered(TOMMessage[] requests) {
         long now = replica.nanoClock().getAsLong();
         boolean more;
-        lock.lock();
-        try {
+        synchronized (this) {
             for (TOMMessage request : requests) {
                 EnvelopeId id = EnvelopeId.of(request);
                 TOMMessage held = waiting.remove(id);
@@ -197,8 +170,6 @@ final class ArtifactPool extends ClientsManager {
             clearProposed();
             decisions++;
             more = !waiting.isEmpty();
-        } finally {
-            lock.unlock();
         }
         if (more) {
             replica.wakeProposer().run(); // This takes the lock under which havePendingRequests is called.
@@ -231,30 +202,13 @@ final class ArtifactPool extends ClientsManager {
     }
 
     /** The number of decisions that the artifact has reported. */
-    int decisions() {
-        lock.lock();
-        try {
-            return decisions;
-        } finally {
-            lock.unlock();
-        }
+    synchronized int decisions() {
+        return decisions;
     }
 
     /** The requests that wait longest, at most {@code count} of them. */
-    List<TOMMessage> oldest(int count) {
-        List<TOMMessage> requests = new ArrayList<>();
-        lock.lock();
-        try {
-            for (TOMMessage request : waiting.values()) {
-                if (requests.size() == count) {
-                    break;
-                }
-                requests.add(request);
-            }
-        } finally {
-            lock.unlock();
-        }
-        return requests;
+    synchronized List<TOMMessage> oldest(int count) {
+        return waiting.values().stream().limit(count).toList();
     }
 
     @Override
@@ -263,16 +217,11 @@ final class ArtifactPool extends ClientsManager {
     }
 
     @Override
-    public void clear() {
-        lock.lock();
-        try {
-            waiting.clear();
-            orderedAtNanos.clear();
-            waitingBytes = 0;
-            proposed = 0;
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void clear() {
+        waiting.clear();
+        orderedAtNanos.clear();
+        waitingBytes = 0;
+        proposed = 0;
     }
 
     /** A lock that any thread may unlock without failing. The pool has its own lock, so this one guards nothing. */

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class QuietOutput {
     private static final String ARTIFACT = "bftsmart";
 
-    private static final Object LOCK = new Object();
     private static int groups;
     private static @Nullable QuietOutput installed;
 
@@ -28,23 +27,19 @@ public final class QuietOutput {
 
     private QuietOutput() {}
 
-    public static void install() {
-        synchronized (LOCK) {
-            if (groups == 0) {
-                installed = new QuietOutput();
-                installed.begin();
-            }
-            groups++;
+    public static synchronized void install() {
+        if (groups == 0) {
+            installed = new QuietOutput();
+            installed.begin();
         }
+        groups++;
     }
 
-    public static void remove() {
-        synchronized (LOCK) {
-            groups--;
-            if (groups == 0 && installed != null) {
-                installed.end();
-                installed = null;
-            }
+    public static synchronized void remove() {
+        groups--;
+        if (groups == 0 && installed != null) {
+            installed.end();
+            installed = null;
         }
     }
 

@@ -64,27 +64,23 @@ final class ReplicaThreads extends QuietThreads {
     /** Repeats the action until only the caller's thread is left. Returns whether that happened in time. */
     boolean end(Runnable action) {
         synchronized (ending) {
-            return endAlone(action);
-        }
-    }
-
-    private boolean endAlone(Runnable action) {
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(END_MILLIS);
-        while (othersAlive() && System.nanoTime() - deadline < 0) {
-            join(start("end", action), ROUND_MILLIS);
-            for (Thread thread : alive()) {
-                if (thread.getName().contains(" for ")) {
-                    thread.interrupt(); // A link's thread sleeps for seconds between its attempts.
+            long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(END_MILLIS);
+            while (othersAlive() && System.nanoTime() - deadline < 0) {
+                join(start("end", action), ROUND_MILLIS);
+                for (Thread thread : alive()) {
+                    if (thread.getName().contains(" for ")) {
+                        thread.interrupt(); // A link's thread sleeps for seconds between its attempts.
+                    }
+                }
+                for (Thread thread : alive()) {
+                    if (thread != Thread.currentThread()) {
+                        join(thread, ROUND_MILLIS);
+                    }
                 }
             }
-            for (Thread thread : alive()) {
-                if (thread != Thread.currentThread()) {
-                    join(thread, ROUND_MILLIS);
-                }
-            }
+            discard();
+            return !othersAlive();
         }
-        discard();
-        return !othersAlive();
     }
 
     private boolean othersAlive() {
