@@ -89,7 +89,8 @@ final class LeaderChangeRules {
         if (decided) {
             int instance = payload.readInt();
             byte[] value = payload.read(byte[].class);
-            CertifiedDecision last = new CertifiedDecision(message.getSender(), instance, value, payload.readVotes());
+            CertifiedDecision last = new CertifiedDecision(
+                    message.getSender(), instance, value, payload.readSet(ConsensusMessage.class));
             if (!isProved(last)) {
                 return false;
             }
@@ -104,7 +105,7 @@ final class LeaderChangeRules {
 
     private boolean isSoundSync(LeaderChangePayload payload, int regency) throws IOException, ClassNotFoundException {
         CertifiedDecision last = payload.read(CertifiedDecision.class);
-        Set<SignedObject> signed = payload.readCollects();
+        Set<SignedObject> signed = payload.readSet(SignedObject.class);
         byte[] proposal = payload.read(byte[].class);
         payload.readInt();
         int instance = last.getCID() + 1;
@@ -163,7 +164,7 @@ final class LeaderChangeRules {
     }
 
     /** The body of a leader-change message: objects in Java's serial form, read here with a list of the few classes that may occur. */
-    static final class LeaderChangePayload implements AutoCloseable {
+    static final class LeaderChangePayload extends ObjectInputStream {
         private static final ObjectInputFilter EXPECTED =
                 ObjectInputFilter.Config.createFilter("maxdepth=16;maxrefs=100000;"
                         + "bftsmart.consensus.TimestampValuePair;bftsmart.consensus.messages.ConsensusMessage;"
@@ -171,38 +172,20 @@ final class LeaderChangeRules {
                         + "java.security.SignedObject;java.util.HashMap;java.util.HashSet;java.util.Map$Entry;"
                         + "java.lang.Integer;java.lang.Number;!*");
 
-        private final ObjectInputStream in;
-
         LeaderChangePayload(byte[] bytes) throws IOException {
-            in = new ObjectInputStream(new ByteArrayInputStream(bytes));
-            in.setObjectInputFilter(EXPECTED);
-        }
-
-        boolean readBoolean() throws IOException {
-            return in.readBoolean();
-        }
-
-        int readInt() throws IOException {
-            return in.readInt();
+            super(new ByteArrayInputStream(bytes));
+            setObjectInputFilter(EXPECTED);
         }
 
         <T> T read(Class<T> expected) throws IOException, ClassNotFoundException {
-            Object object = in.readObject();
+            Object object = readObject();
             if (!expected.isInstance(object)) {
                 throw new InvalidObjectException("expected " + expected);
             }
             return expected.cast(object);
         }
 
-        Set<ConsensusMessage> readVotes() throws IOException, ClassNotFoundException {
-            return readSet(ConsensusMessage.class);
-        }
-
-        Set<SignedObject> readCollects() throws IOException, ClassNotFoundException {
-            return readSet(SignedObject.class);
-        }
-
-        private <T> Set<T> readSet(Class<T> expected) throws IOException, ClassNotFoundException {
+        <T> Set<T> readSet(Class<T> expected) throws IOException, ClassNotFoundException {
             Set<T> elements = new HashSet<>();
             for (Object element : read(HashSet.class)) {
                 if (!expected.isInstance(element)) {
@@ -214,12 +197,7 @@ final class LeaderChangeRules {
         }
 
         boolean isAtEnd() throws IOException {
-            return in.read() < 0;
-        }
-
-        @Override
-        public void close() throws IOException {
-            in.close();
+            return read() < 0;
         }
     }
 }
