@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Validity;
@@ -88,7 +89,7 @@ final class ArtifactReplica implements ReplicaControl {
     }
 
     /** Builds the artifact and opens its port, without dialling any peer. */
-    void open() throws EngineStartException {
+    void open() {
         threads.call("open its port", () -> {
             ArtifactView membership = new ArtifactView(index, ArtifactSettings.of(index, size, addresses, keys));
             NoStateTransfer recovery = new NoStateTransfer(layer -> equip(layer, membership), this::halt);
@@ -97,7 +98,7 @@ final class ArtifactReplica implements ReplicaControl {
     }
 
     /** Connects to all replicas of a lower index; these must have opened. */
-    void dial() throws EngineStartException {
+    void dial() {
         threads.call("connect", () -> {
             artifact().membership().listLower();
             artifact().links().updateConnections();
@@ -105,7 +106,7 @@ final class ArtifactReplica implements ReplicaControl {
     }
 
     /** Closes the port after every replica has dialled. */
-    void shutPort() throws EngineStartException {
+    void shutPort() {
         List<Thread> listeners = listeners();
         threads.call("shut its port", () -> {
             artifact().membership().listNobody();
@@ -118,7 +119,7 @@ final class ArtifactReplica implements ReplicaControl {
         }
         for (int peer = 0; peer < size.n(); peer++) {
             if (artifact().links().getSecretKey(peer) == null) {
-                throw new EngineStartException("replica " + index + " has no key with replica " + peer);
+                throw new GroupStartException("replica " + index + " has no key with replica " + peer);
             }
         }
     }

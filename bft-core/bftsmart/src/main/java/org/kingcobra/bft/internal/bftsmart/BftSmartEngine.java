@@ -10,6 +10,7 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.FreshKeys;
@@ -48,8 +49,7 @@ final class BftSmartEngine implements AutoCloseable {
             GroupSize size,
             EngineSettings settings,
             Ports ports,
-            LongSupplier nanoClock)
-            throws EngineStartException {
+            LongSupplier nanoClock) {
         FreshKeys keys = new FreshKeys(size.n());
         for (int attempt = 1; ; attempt++) {
             BftSmartEngine engine = new BftSmartEngine(size, settings);
@@ -57,7 +57,7 @@ final class BftSmartEngine implements AutoCloseable {
             try {
                 engine.bringUp(applications, keys, ports, nanoClock);
                 return engine;
-            } catch (EngineStartException e) {
+            } catch (GroupStartException e) {
                 engine.close();
                 if (attempt == ATTEMPTS) {
                     throw e;
@@ -68,8 +68,7 @@ final class BftSmartEngine implements AutoCloseable {
     }
 
     /** Starts the replicas one after the other, because the artifact does not reliably start them at the same time. */
-    private void bringUp(List<OrderedReplica> applications, FreshKeys keys, Ports ports, LongSupplier nanoClock)
-            throws EngineStartException {
+    private void bringUp(List<OrderedReplica> applications, FreshKeys keys, Ports ports, LongSupplier nanoClock) {
         ArtifactReplica.Group group = new ArtifactReplica.Group(size, settings, freeAddresses(ports), keys, nanoClock);
         for (int index = 0; index < size.n(); index++) {
             ArtifactReplica replica = new ArtifactReplica(index, applications.get(index), group);
@@ -85,11 +84,11 @@ final class BftSmartEngine implements AutoCloseable {
         group.addresses().markConnected();
     }
 
-    private Addresses freeAddresses(Ports ports) throws EngineStartException {
+    private Addresses freeAddresses(Ports ports) {
         try {
             return ports.free(size.n());
         } catch (IOException e) {
-            throw new EngineStartException("expected " + size.n() + " free ports", e);
+            throw new GroupStartException("expected " + size.n() + " free ports", e);
         }
     }
 

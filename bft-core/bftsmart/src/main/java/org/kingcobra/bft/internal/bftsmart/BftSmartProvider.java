@@ -52,27 +52,26 @@ public final class BftSmartProvider implements EngineProvider {
         try {
             return new BftSmartGroup(
                     members.get(0).genesis(), replicas, startEngine(replicas, options.settings()), options);
-        } catch (EngineStartException e) {
+        } catch (GroupStartException e) {
             throw new GroupStartException("the engine " + NAME + " did not start: " + e.getMessage(), e);
         }
     }
 
-    static BftSmartEngine startEngine(List<? extends OrderedReplica> replicas, EngineSettings settings)
-            throws EngineStartException {
+    static BftSmartEngine startEngine(List<? extends OrderedReplica> replicas, EngineSettings settings) {
         if (replicas.size() < REPLICAS_MIN) {
-            throw new EngineStartException("expected at least " + REPLICAS_MIN
+            throw new GroupStartException("expected at least " + REPLICAS_MIN
                     + " replicas, as fewer tolerate no fault, got " + replicas.size());
         }
         if (!missingArtifacts().isEmpty()) {
-            throw new EngineStartException("expected " + String.join(", ", missingArtifacts())
+            throw new GroupStartException("expected " + String.join(", ", missingArtifacts())
                     + " on the class path: add these dependencies to your project, or use the default engine");
         }
         try {
             return BftSmartEngine.start(
                     List.copyOf(replicas), new GroupSize(replicas.size()), settings, Addresses::free, System::nanoTime);
-        } catch (EngineStartException | NoClassDefFoundError e) {
+        } catch (GroupStartException | NoClassDefFoundError e) {
             if (Throwables.getCausalChain(e).stream().anyMatch(NoClassDefFoundError.class::isInstance)) {
-                throw new EngineStartException(
+                throw new GroupStartException(
                         "expected " + ARTIFACTS.keySet() + " on the class path, got " + Throwables.getRootCause(e), e);
             }
             throw e;

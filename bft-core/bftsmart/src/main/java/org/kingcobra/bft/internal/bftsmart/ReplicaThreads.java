@@ -9,6 +9,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.bftsmart.QuietOutput.QuietThreads;
 
 /** All threads of one replica. Each inherits this group and its daemon status from the thread that starts it. */
@@ -42,16 +43,16 @@ final class ReplicaThreads extends QuietThreads {
     }
 
     /** Runs one step of the start on a thread of this group and waits for it. */
-    void call(String step, Runnable action) throws EngineStartException {
+    void call(String step, Runnable action) {
         FutureTask<Void> task = new FutureTask<>(action, null);
         start(step, task);
         try { // An interrupt does not end the wait, because half a start would have to be undone.
             Uninterruptibles.getUninterruptibly(task, CALL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new EngineStartException(
+            throw new GroupStartException(
                     "replica " + replica + " failed to " + step + ": " + Throwables.getRootCause(e), e);
         } catch (TimeoutException e) {
-            throw new EngineStartException(
+            throw new GroupStartException(
                     "replica " + replica + " took more than " + CALL_MILLIS + " ms to " + step, e);
         }
     }

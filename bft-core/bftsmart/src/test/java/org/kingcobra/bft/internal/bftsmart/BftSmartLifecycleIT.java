@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.internal.bftsmart.ArtifactSettings.Addresses;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.model.GroupSize;
@@ -77,8 +78,8 @@ class BftSmartLifecycleIT {
                 addresses.add(2, "127.0.0.1", taken.getLocalPort() - 1);
                 return addresses;
             };
-            EngineStartException failure = assertThrows(
-                    EngineStartException.class,
+            GroupStartException failure = assertThrows(
+                    GroupStartException.class,
                     () -> BftSmartEngine.start(
                             recorders, new GroupSize(4), TestGroup.SETTINGS, ports, System::nanoTime));
             assertTrue(failure.toString().contains("replica 2 failed to open its port"), failure.toString());

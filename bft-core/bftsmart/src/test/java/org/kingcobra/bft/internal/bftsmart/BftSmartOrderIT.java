@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Replicas;
 
 class BftSmartOrderIT {
@@ -116,7 +117,7 @@ class BftSmartOrderIT {
     void theProviderIsFoundAndSaysWhatItPromises() throws Exception {
         assertEquals(List.of("smart", "bftsmart"), Replicas.engines());
         assertThrows(
-                EngineStartException.class,
+                GroupStartException.class,
                 () -> BftSmartProvider.startEngine(
                         List.of(new Recorder(), new Recorder(), new Recorder()), TestGroup.SETTINGS));
         try (TestGroup group = TestGroup.ofFour()) {

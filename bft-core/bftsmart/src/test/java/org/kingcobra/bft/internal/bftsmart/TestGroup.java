@@ -24,18 +24,18 @@ final class TestGroup implements AutoCloseable {
     final BftSmartEngine engine;
     private final int size;
 
-    TestGroup(int size, EngineSettings settings) throws EngineStartException {
+    TestGroup(int size, EngineSettings settings) {
         this(size, settings, System::nanoTime);
     }
 
-    TestGroup(int size, EngineSettings settings, LongSupplier nanoClock) throws EngineStartException {
+    TestGroup(int size, EngineSettings settings, LongSupplier nanoClock) {
         this.size = size;
         IntStream.range(0, size).forEach(index -> recorders.add(new Recorder()));
         engine = BftSmartEngine.start(
                 List.copyOf(recorders), new GroupSize(size), settings, ArtifactSettings.Addresses::free, nanoClock);
     }
 
-    static TestGroup ofFour() throws EngineStartException {
+    static TestGroup ofFour() {
         return new TestGroup(4, SETTINGS);
     }
 
