@@ -49,12 +49,8 @@ final class ArtifactReplica implements ReplicaControl {
     private static final long DUPLICATE_MILLIS_MAX = 500;
 
     private final int index;
-    private final GroupSize size;
-    private final EngineSettings settings;
+    private final Group group;
     private final OrderedReplica application;
-    private final Addresses addresses;
-    private final FreshKeys keys;
-    private final LongSupplier nanoClock;
     private final ArtifactBatch.Limits batchLimits;
     private final Certificates certificates;
     private final ArtifactDelivery delivery;
@@ -76,14 +72,11 @@ final class ArtifactReplica implements ReplicaControl {
 
     ArtifactReplica(int index, OrderedReplica application, Group group) {
         this.index = index;
-        this.size = group.size();
-        this.settings = group.settings();
+        this.group = group;
         this.application = application;
-        this.addresses = group.addresses();
-        this.keys = group.keys();
-        this.nanoClock = group.nanoClock();
-        this.batchLimits = new ArtifactBatch.Limits(settings.batchEnvelopesMax(), settings.envelopeBytesMax());
-        this.certificates = new Certificates(size, index);
+        this.batchLimits =
+                new ArtifactBatch.Limits(group.settings.batchEnvelopesMax(), group.settings.envelopeBytesMax());
+        this.certificates = new Certificates(group.size, index);
         this.delivery = new ArtifactDelivery(application, batchLimits, certificates, this);
         this.threads = new ReplicaThreads(index, this::threadDied);
     }
@@ -91,7 +84,8 @@ final class ArtifactReplica implements ReplicaControl {
     /** Builds the artifact and opens its port, without dialling any peer. */
     void open() {
         threads.call("open its port", () -> {
-            ArtifactView membership = new ArtifactView(index, ArtifactSettings.of(index, size, addresses, keys));
+            ArtifactView membership =
+                    new ArtifactView(index, ArtifactSettings.of(index, group.size, group.addresses, group.keys));
             NoStateTransfer recovery = new NoStateTransfer(layer -> equip(layer, membership), this::halt);
             new CheckedReplica(membership, recovery, delivery);
         });
@@ -117,7 +111,7 @@ final class ArtifactReplica implements ReplicaControl {
         for (Thread listener : listeners) {
             ReplicaThreads.join(listener, ReplicaThreads.CALL_MILLIS);
         }
-        for (int peer = 0; peer < size.n(); peer++) {
+        for (int peer = 0; peer < group.size.n(); peer++) {
             if (artifact().links().getSecretKey(peer) == null) {
                 throw new GroupStartException("replica " + index + " has no key with replica " + peer);
             }
@@ -131,7 +125,7 @@ final class ArtifactReplica implements ReplicaControl {
     }
 
     private void wakeListener() {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), addresses.listeningPort(index))) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), group.addresses.listeningPort(index))) {
             socket.setSoTimeout(WAKE_MILLIS);
             new DataOutputStream(socket.getOutputStream()).writeInt(UNKNOWN_REPLICA);
             socket.getInputStream().read(); // This waits until the listener closes the connection.
@@ -143,27 +137,28 @@ final class ArtifactReplica implements ReplicaControl {
     /** Called back from within {@link #open}, before any of the artifact's threads reads a message. */
     private void equip(TOMLayer built, ArtifactView membership) {
         built.md = Digest.newSha256(); // The artifact's default is MD5.
-        LeaderWatch watch = new LeaderWatch(built, settings.leaderTimeout().toMillis(), nanoClock);
+        LeaderWatch watch =
+                new LeaderWatch(built, group.settings.leaderTimeout().toMillis(), group.nanoClock);
         built.requestsTimer = watch;
-        QueueBytes bytes = QueueBytes.ofThisMachine(size.n());
+        QueueBytes bytes = QueueBytes.ofThisMachine(group.size.n());
         ArtifactPool pool = new ArtifactPool(
-                ArtifactPool.ReplicaAccess.of(built, nanoClock), poolLimits(bytes), application::admits);
+                ArtifactPool.ReplicaAccess.of(built, group.nanoClock), poolLimits(bytes), application::admits);
         artifact = new Artifact(built, membership, pool);
         Validity validity = new Validity(batchLimits, pool, application::admits);
         certificates.linked(built.getCommunication().getServersConn());
         MessageGuard.Collaborators collaborators =
                 new MessageGuard.Collaborators(pool, watch, validity, certificates, this);
         long fetchDelayMillis =
-                Math.max(FETCH_DELAY_MILLIS_MIN, settings.leaderTimeout().toMillis() / 4);
-        new MessageGuard(built, size, collaborators, bytes, fetchDelayMillis).install();
+                Math.max(FETCH_DELAY_MILLIS_MIN, group.settings.leaderTimeout().toMillis() / 4);
+        new MessageGuard(built, group.size, collaborators, bytes, fetchDelayMillis).install();
     }
 
     private ArtifactPool.Limits poolLimits(QueueBytes bytes) {
         return new ArtifactPool.Limits(
                 bytes.waiting(),
-                settings.batchEnvelopesMax(),
+                group.settings.batchEnvelopesMax(),
                 bytes.batch(),
-                Math.min(settings.leaderTimeout().toMillis(), DUPLICATE_MILLIS_MAX));
+                Math.min(group.settings.leaderTimeout().toMillis(), DUPLICATE_MILLIS_MAX));
     }
 
     void submit(Request request) {
@@ -221,7 +216,7 @@ final class ArtifactReplica implements ReplicaControl {
     }
 
     private void shutDown() {
-        addresses.markConnected(); // Further attempts to dial are refused.
+        group.addresses.markConnected(); // Further attempts to dial are refused.
         if (!threads.end(this::signalShutdown)) {
             LOG.warn("replica {} left threads behind: {}", index, threads.alive());
         }
@@ -250,7 +245,7 @@ final class ArtifactReplica implements ReplicaControl {
 
     /** For tests that check whether the port is open. */
     int port() {
-        return addresses.listeningPort(index);
+        return group.addresses.listeningPort(index);
     }
 
     private Artifact artifact() {

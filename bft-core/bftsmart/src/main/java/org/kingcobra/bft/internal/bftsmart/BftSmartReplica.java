@@ -91,13 +91,10 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
                 .build();
     }
 
+    /** A check is a pure function of the bytes, so remembering its answer changes nothing but the cost. */
     @Override
     public boolean admits(byte[] envelope) {
-        return isValid(UnsafeByteOperations.unsafeWrap(envelope));
-    }
-
-    /** A check is a pure function of the bytes, so remembering its answer changes nothing but the cost. */
-    private boolean isValid(ByteString bytes) {
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(envelope);
         Digest digest = Digest.of(bytes);
         if (verified.getIfPresent(digest) != null) {
             return true;
