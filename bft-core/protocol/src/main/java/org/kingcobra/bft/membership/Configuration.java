@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.text.CoreReason;
@@ -212,6 +213,13 @@ public final class Configuration {
     /** The ids of the voters, ascending. */
     public List<Integer> voters() {
         return voters;
+    }
+
+    /** The (f+1)-th highest of the voters' claims. A correct voter has claimed at least as much. */
+    public long vouchedFor(IntToLongFunction claimOfVoter) {
+        long[] ascending =
+                voters.stream().mapToLong(claimOfVoter::applyAsLong).sorted().toArray();
+        return ascending[ascending.length - size.oneCorrect()];
     }
 
     /** The size, fault bound and quorum of the group, counted by its voters. */

@@ -21,12 +21,8 @@ public final class HintQuorum {
             return false;
         }
         sequences.merge(replica, hint.sequence(), Math::max);
-        long[] ascending = newest.voters().stream()
-                .mapToLong(voter -> sequences.getOrDefault(voter, 0L))
-                .sorted()
-                .toArray();
         long before = confirmed;
-        confirmed = Math.max(before, ascending[ascending.length - newest.size().oneCorrect()]);
+        confirmed = Math.max(before, newest.vouchedFor(voter -> sequences.getOrDefault(voter, 0L)));
         return confirmed > before;
     }
 }

@@ -9,7 +9,6 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -337,13 +336,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             timer.slept(POLL);
         }
         Configuration newest = configurations().newest();
-        long reached = reports.entrySet().stream()
-                .filter(report -> newest.votes(report.getKey()))
-                .map(report -> report.getValue().getSequence())
-                .sorted(Comparator.reverseOrder())
-                .skip(newest.size().f())
-                .findFirst()
-                .orElse(0L);
+        long reached = newest.vouchedFor(voter ->
+                reports.getOrDefault(voter, LinkReport.getDefaultInstance()).getSequence());
         BooleanSupplier areLevel = () -> reports.values().stream().allMatch(report -> report.getSequence() >= reached);
         // A far replica lags by its distance, which the first answers have shown.
         Duration grace = Comparators.min(Comparators.max(GRACE, asking.elapsed()), GRACE_MAX);

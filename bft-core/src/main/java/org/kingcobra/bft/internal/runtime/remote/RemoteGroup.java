@@ -186,25 +186,15 @@ abstract class RemoteGroup extends ClientRuntime {
 
     private synchronized void reached(int replicaId, long executed) {
         sequences.put(replicaId, executed);
-        Configuration newest = chain.newest();
-        newest.voters().stream()
-                .map(voter -> sequences.getOrDefault(voter, 0L))
-                .sorted(Comparator.reverseOrder())
-                .skip(newest.size().f())
-                .findFirst()
-                .ifPresent(vouched -> sequence = vouched);
+        sequence = chain.newest().vouchedFor(voter -> sequences.getOrDefault(voter, 0L));
     }
 
     /** The (f+1)-th latest claim counts, so faulty replicas cannot extend a deadline. */
     final synchronized void reachedTime(int replicaId, long epochMicros) {
         Configuration newest = chain.newest();
         newest.key(replicaId).ifPresent(key -> agreedTimes.put(key, epochMicros));
-        agreedMicros = newest.voters().stream()
-                .map(voter -> agreedTimes.getOrDefault(newest.key(voter).orElseThrow(), 0L))
-                .sorted(Comparator.reverseOrder())
-                .skip(newest.size().f())
-                .findFirst()
-                .orElseThrow();
+        agreedMicros = newest.vouchedFor(
+                voter -> agreedTimes.getOrDefault(newest.key(voter).orElseThrow(), 0L));
     }
 
     @Override
