@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.node.client.ClientCore;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.util.wire.HeadProto;
@@ -17,20 +18,18 @@ import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.SignatureCheck;
 import org.kingcobra.bft.status.ReplicaFault;
 
 /** The services that a client needs from its group. */
-public interface GroupAccess {
-    Genesis genesis();
+public interface GroupAccess extends ClientCore.GroupView {
 
     /** The verified configurations. Clients ask at each reply, so a shell keeps the chain in a field. */
     default ConfigurationChain configurations() {
         return ConfigurationChain.of(genesis());
     }
 
-    /** The history whose answers count; empty until the client has learned it. */
+    @Override
     default Optional<Digest> historyId() {
         return Optional.of(genesis().groupId());
     }
@@ -49,24 +48,13 @@ public interface GroupAccess {
     /** The largest payload that an envelope of this group can carry. */
     HeapShares.PayloadLimit payloadLimit();
 
-    /**
-     * An operation number at which a client with nothing in flight can continue, even if the group has forgotten it.
-     */
-    long freshOperation();
-
-    /** An agreed time that the group has reached, in microseconds since the epoch. */
-    long agreedTimeMicros();
-
     /** Hands an envelope to one replica; does not wait. */
     void submitTo(int replica, ByteString envelope);
 
     /** Whether the engine's replicas send leader hints, and answer only if an envelope names them (rule 23). */
     boolean routesToLeader();
 
-    /** Whether an envelope can reach the replica now. */
-    boolean isLinked(int replica);
-
-    /** A number from 0 to {@code bound - 1} that no replica can predict. */
+    @Override
     default int draw(int bound) {
         return GroupClient.RANDOM.nextInt(bound);
     }
@@ -102,9 +90,6 @@ public interface GroupAccess {
 
     /** The executor on which clients call listeners, which may block. */
     Executor listeners();
-
-    /** One client's memory limit for envelopes that were answered or have timed out. */
-    long pastBytesMax();
 
     void later(Runnable task, long delayNanos);
 

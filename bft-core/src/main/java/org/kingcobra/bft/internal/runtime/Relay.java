@@ -20,8 +20,8 @@ import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.message.MessageBodyId;
 import org.kingcobra.bft.internal.message.Routing;
-import org.kingcobra.bft.internal.node.client.ClientCore;
 import org.kingcobra.bft.internal.node.client.RelayedEnvelope;
+import org.kingcobra.bft.internal.node.client.ReplicaKeys;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.util.wire.LinkRelayReply;
@@ -66,12 +66,12 @@ public final class Relay {
 
     private final GroupAccess group;
     private final GroupClient client;
-    private final ClientCore.ClientIo<?> io;
+    private final ReplicaKeys io;
     private final ClientOptions options;
     private final Map<ByteString, Passage> passages = new ConcurrentHashMap<>();
     private final Calls calls = new Calls();
 
-    Relay(GroupAccess group, GroupClient client, ClientCore.ClientIo<?> io, ClientOptions options) {
+    Relay(GroupAccess group, GroupClient client, ReplicaKeys io, ClientOptions options) {
         this.group = group;
         this.client = client;
         this.io = io;
@@ -94,13 +94,13 @@ public final class Relay {
     /** The history of the group. It waits for the first connection. */
     public Digest historyId() {
         client.awaitConnected();
-        return io.historyId().orElseThrow();
+        return group.historyId().orElseThrow();
     }
 
     /** A number at which a new instance of any key can begin. It waits for the first connection. */
     public long freshOperation() {
         client.awaitConnected();
-        return io.freshOperation();
+        return group.freshOperation();
     }
 
     /** Checks form and signature as a replica does, which would ban this client for a forgery. */

@@ -196,7 +196,12 @@ final class SimClient {
     }
 
     /** The environment of the client's core. */
-    private final class Outside implements ClientCore.ClientIo<Caller> {
+    private final class Outside implements ClientCore.ClientIo<Caller>, ClientCore.GroupView {
+        @Override
+        public ClientCore.GroupView group() {
+            return this;
+        }
+
         @Override
         public Genesis genesis() {
             return group.identities().genesis();

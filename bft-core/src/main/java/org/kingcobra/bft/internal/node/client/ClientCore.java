@@ -110,6 +110,17 @@ public final class ClientCore<C> {
 
     /** The services that the shell provides to the client. */
     public interface ClientIo<C> extends ReplicaKeys {
+        GroupView group();
+
+        /** A new caller for an operation whose original caller has learned that the outcome is indeterminate. */
+        C successor(C caller);
+
+        /** A caller for an outcome that nobody awaits, such as that of an accusation. */
+        C nobody();
+    }
+
+    /** The shell's knowledge of the group, which all of its clients share. */
+    public interface GroupView {
         Genesis genesis();
 
         /** The history whose answers count; empty until the client has learned it. */
@@ -132,12 +143,6 @@ public final class ClientCore<C> {
 
         /** The memory limit for envelopes that were answered or have timed out, in bytes. */
         long pastBytesMax();
-
-        /** A new caller for an operation whose original caller has learned that the outcome is indeterminate. */
-        C successor(C caller);
-
-        /** A caller for an outcome that nobody awaits, such as that of an accusation. */
-        C nobody();
     }
 
     private final ClientIo<C> io;
@@ -188,11 +193,11 @@ public final class ClientCore<C> {
         this.io = io;
         this.settings = settings;
         this.self = new ClientInstance(identity.id(), instance);
-        this.group = io.genesis().groupId();
+        this.group = io.group().genesis().groupId();
         this.signer = new EnvelopeSigner(group, identity, instance);
         this.queue = new OperationQueue<>(settings, firstNumber);
         this.configuration = io.configuration();
-        this.choice = new ReplicaChoice(self, configuration, settings.retryMicros(), io::isLinked);
+        this.choice = new ReplicaChoice(self, configuration, settings.retryMicros(), io.group()::isLinked);
         this.reads = new UnorderedReads<>(configuration, settings, choice, queue, effects::add);
         this.limit = new ConcurrencyLimit(settings.timeoutMicros());
         this.backoff = new Backoff<>(configuration.size(), settings, effects::add);
@@ -377,7 +382,7 @@ public final class ClientCore<C> {
             sent.forgetOverdue();
             forgotten = false;
         }
-        return sent.isEmpty() ? queue.skipTo(io.freshOperation()) : queue.nextNumber();
+        return sent.isEmpty() ? queue.skipTo(io.group().freshOperation()) : queue.nextNumber();
     }
 
     /** Returns the envelope, unless the signer has failed. */
@@ -389,7 +394,7 @@ public final class ClientCore<C> {
         // The rest of an envelope keeps that envelope's time, so it would seem late at the leader.
         Optional<Routing> routing =
                 route(asked, isOpenAudit || settings.verifiesAll() || sentMicros < nowMicros, nowMicros);
-        long agreedMicros = Math.max(refusedAtMicros, io.agreedTimeMicros());
+        long agreedMicros = Math.max(refusedAtMicros, io.group().agreedTimeMicros());
         ByteString bytes;
         try {
             bytes = signer.at(agreedMicros).sign(first, floor, operations, routing);
@@ -404,7 +409,7 @@ public final class ClientCore<C> {
 
         ReplyCollector collector = newCollector();
         // Nothing in the envelope reveals that it was randomly selected for an audit.
-        if (isOpenAudit || io.draw(ENVELOPES_PER_AUDIT) == 0) {
+        if (isOpenAudit || io.group().draw(ENVELOPES_PER_AUDIT) == 0) {
             collector.audit();
             nextAuditMicros = nowMicros + AUDIT_MICROS;
         }
@@ -426,7 +431,7 @@ public final class ClientCore<C> {
 
     private ReplyCollector newCollector() {
         ReplyCollector collector = ReplyCollector.ofReplies(io::configuration, this::verify, this::trustsLink);
-        collector.ignoreBefore(Limits.firstBatchOf(io.freshOperation()));
+        collector.ignoreBefore(Limits.firstBatchOf(io.group().freshOperation()));
         return collector;
     }
 
@@ -527,7 +532,7 @@ public final class ClientCore<C> {
      * group would judge: it names the client's history, and a batch that is neither before the request nor long past.
      */
     public void receive(int replica, SignedReply reply, long nowMicros) {
-        Optional<Digest> historyId = io.historyId();
+        Optional<Digest> historyId = io.group().historyId();
         if (historyId.isEmpty()) {
             return; // It has sent nothing yet.
         }
@@ -551,7 +556,7 @@ public final class ClientCore<C> {
         }
         Optional<ReplyCollector> collector = sent.collector(first);
         collector.ifPresent(
-                kept -> kept.ignoreBefore(Limits.firstBatchOf(io.freshOperation()) - ANSWER_AGE_BATCHES_MAX));
+                kept -> kept.ignoreBefore(Limits.firstBatchOf(io.group().freshOperation()) - ANSWER_AGE_BATCHES_MAX));
         if (collector.filter(kept -> batch < kept.firstBatch()).isPresent()) {
             return; // A correct replica may lag that far, so this is no suspicion.
         }
@@ -874,7 +879,7 @@ public final class ClientCore<C> {
         reads.tick(nowMicros, this::expireUnsent);
         queue.expire(nowMicros, this::expireUnsent);
         accusations.tick(nowMicros);
-        sent.forgetBeyond(io.pastBytesMax());
+        sent.forgetBeyond(io.group().pastBytesMax());
         flush(nowMicros);
     }
 

@@ -11,11 +11,16 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
 /** The shell of a {@link ClientCore} in the group of {@link Replies}. */
-final class FakeClientIo implements ClientCore.ClientIo<String> {
+final class FakeClientIo implements ClientCore.ClientIo<String>, ClientCore.GroupView {
     final Set<Integer> unlinked = new TreeSet<>();
     Configuration configuration = Configuration.first(Replies.GENESIS.replicas());
     boolean drawsAudit;
     int verifications;
+
+    @Override
+    public ClientCore.GroupView group() {
+        return this;
+    }
 
     @Override
     public Genesis genesis() {
