@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.internal.util.EpochMicros;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.testing.ChildJvm;
 
@@ -60,7 +61,7 @@ public class OtherZoneRulesIT {
             service.timer(Bill.class, (bill, call) -> bills.add(call.now()));
             return service;
         }));
-        group.advanceTo(Invocation.micros(START));
+        group.advanceTo(EpochMicros.of(START));
         group.client("alice").call(new Subscribe());
         group.advance(Duration.ofDays(2));
         return bills + " " + group.stateRoots();

@@ -25,6 +25,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.util.EpochMicros;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class TimersTest {
@@ -84,7 +85,7 @@ class TimersTest {
 
     @BeforeEach
     void setTheClock() {
-        group.advanceTo(Invocation.micros(START));
+        group.advanceTo(EpochMicros.of(START));
     }
 
     private void act(Consumer<Invocation> action) {
@@ -106,7 +107,7 @@ class TimersTest {
                         ServiceHarness.identity("replica 0"),
                         CoreCommands.TAG,
                         CoreCommands.clockReading(
-                                Invocation.micros(START.plusMillis(millis)), /* periodMicros= */ 200_000))
+                                EpochMicros.of(START.plusMillis(millis)), /* periodMicros= */ 200_000))
                 .orThrow();
         return runs.size();
     }
@@ -266,7 +267,7 @@ class TimersTest {
         act(call -> ids.add(call.every(Duration.ofMinutes(1), new Due(""))));
         group.advance(Duration.ofMinutes(3));
         assertRuns("2027-03-26T13:01+01:00", "2027-03-26T13:03+01:00");
-        group.advanceTo(Invocation.micros(START.plusSeconds(3_630)));
+        group.advanceTo(EpochMicros.of(START.plusSeconds(3_630)));
         group.advance(Duration.ofMinutes(1));
         assertRuns("2027-03-26T13:04+01:00", "2027-03-26T14:01+01:00");
         act(call -> call.cancel(ids.get(0)));
@@ -287,7 +288,7 @@ class TimersTest {
     void aLocalScheduleMakesUpForEachMissedDate() {
         handler = call -> call.require(call.now().isAfter(START.plus(Duration.ofDays(2))), Refusal.NOT_YET);
         every(billing().zone.daily(LocalTime.MIDNIGHT));
-        group.advanceTo(Invocation.micros(START.plus(Duration.ofDays(3))));
+        group.advanceTo(EpochMicros.of(START.plus(Duration.ofDays(3))));
         assertRuns("2027-03-27T00:00+01:00", "2027-03-28T00:00+01:00", "2027-03-29T00:00+02:00");
     }
 

@@ -108,6 +108,10 @@ final class ClassFiles {
                 unused -> !name.contains("/") || projects.stream().anyMatch(name::startsWith) || liesInFolder(name));
     }
 
+    boolean isOwn(CodeSite site) {
+        return isOwn(site.code().owner().name);
+    }
+
     private boolean liesInFolder(String name) {
         return locationsOf(name).anyMatch(location -> location.startsWith("file:"));
     }

@@ -228,7 +228,7 @@ public final class DeterminismCheck {
             report.add(
                     site.at(label.getNext()),
                     "this catch turns the failure of one host into a result: catch the exceptions that you expect",
-                    isOwn(site));
+                    files.isOwn(site));
         }
         String signature = files.signatureAt(site);
         if (signature.isEmpty()) {
@@ -241,15 +241,15 @@ public final class DeterminismCheck {
         Optional<Hazard> found = hazards.computeIfAbsent(signature, Hazard::of)
                 .filter(hazard ->
                         !(isInObjectMethod && hazard.countsOnlyIfCalled()) && !hazard.isHarmless(site, reached))
-                .or(() -> isInObjectMethod || !isOwn(site) ? Optional.empty() : objectMethods.hazardAt(site));
+                .or(() -> isInObjectMethod || !files.isOwn(site) ? Optional.empty() : objectMethods.hazardAt(site));
         found.ifPresent(hazard -> report.add(
-                site, shortName(signature) + " " + hazard.advice(), isOwn(site) || hazard.isErrorInLibraries()));
+                site, shortName(signature) + " " + hazard.advice(), files.isOwn(site) || hazard.isErrorInLibraries()));
         found.filter(Hazard::dependsOnRelease)
                 .map(Hazard::advice)
                 .or(() -> PortableCalls.adviceFor(signature, site, reached)
                         .map(advice -> "is not known to agree: " + advice))
                 .or(() -> Optional.of(TEXT_OF_RELEASE)
-                        .filter(any -> isOwn(site) && objectMethods.writesTextOfRelease(site)))
+                        .filter(any -> files.isOwn(site) && objectMethods.writesTextOfRelease(site)))
                 .filter(advice -> !site.flow().isLogging(site.instruction())
                         && !site.flow().isOnlyLogged(site.instruction()))
                 .ifPresent(advice -> report.addUnportable(site, shortName(signature) + " " + advice));
@@ -259,14 +259,14 @@ public final class DeterminismCheck {
     private void judgeTables() {
         held.fieldsWithTables().forEach(field -> tables.addAll(reached.readers(field)));
         HashOrderAnalysis orders = new HashOrderAnalysis(files, reached, objectMethods);
-        tables.sort(Comparator.comparing(table -> !isOwn(table)));
+        tables.sort(Comparator.comparing(table -> !files.isOwn(table)));
         for (CodeSite table : tables) {
             for (CodeSite use : orders.unsafeUses(table)) {
                 report.add(
                         use,
                         "the order of the set or map from " + table.place() + " can differ in every process: "
                                 + replacementOf(table),
-                        isOwn(table) || isOwn(use));
+                        files.isOwn(table) || files.isOwn(use));
             }
         }
     }
@@ -277,10 +277,6 @@ public final class DeterminismCheck {
         return isDefensiveCopy
                 ? "remove this copy from the constructor, because a decoded set or map is already immutable and sorted"
                 : "use a TreeMap, a TreeSet, a LinkedHashMap or a List";
-    }
-
-    private boolean isOwn(CodeSite site) {
-        return files.isOwn(site.code().owner().name);
     }
 
     private static String shortName(String signature) {

@@ -31,7 +31,7 @@ final class DeterminismReport {
     /** Adds a call that ties the service to one Java release. A line may have several. */
     void addUnportable(CodeSite site, String problem) {
         attribute(
-                unportableByProblem.computeIfAbsent(isOwn(site) ? problem : "", any -> new LinkedHashMap<>()),
+                unportableByProblem.computeIfAbsent(files.isOwn(site) ? problem : "", any -> new LinkedHashMap<>()),
                 site,
                 problem);
     }
@@ -44,7 +44,8 @@ final class DeterminismReport {
 
     private void attribute(Map<String, String> findings, CodeSite site, String problem) {
         List<CodeSite> trace = reached.trace(site);
-        int inLibrary = (int) trace.stream().takeWhile(each -> !isOwn(each)).count();
+        int inLibrary =
+                (int) trace.stream().takeWhile(each -> !files.isOwn(each)).count();
         if (inLibrary == 0) {
             add(findings, site, problem);
             return;
@@ -52,7 +53,7 @@ final class DeterminismReport {
         String text = "a library reaches " + site.place() + ", where " + problem.replaceFirst(": .*", "");
         MethodCode entry = trace.get(inLibrary - 1).code();
         List<CodeSite> callers = Stream.concat(trace.stream().skip(inLibrary).limit(1), reached.callers(entry).stream())
-                .filter(this::isOwn)
+                .filter(files::isOwn)
                 .toList();
         callers.forEach(caller -> add(findings, caller, text));
         if (callers.isEmpty()) {
@@ -70,13 +71,9 @@ final class DeterminismReport {
                 owner.substring(0, owner.lastIndexOf('/') + 1) + line,
                 unused -> line + ": " + problem
                         + reached.trace(site).stream()
-                                .filter(this::isOwn)
+                                .filter(files::isOwn)
                                 .map(each -> "\n      at " + each.place())
                                 .collect(Collectors.joining()));
-    }
-
-    private boolean isOwn(CodeSite site) {
-        return files.isOwn(site.code().owner().name);
     }
 
     /** Logs the warnings, and throws the errors. */

@@ -76,8 +76,7 @@ final class ObjectMethodCalls {
     boolean isInUncalledMethod(CodeSite site) {
         return isInObjectMethod(site)
                 && !called.containsKey(site.code())
-                && (files.isOwn(site.code().owner().name)
-                        || reached.callers(site.code()).isEmpty());
+                && (files.isOwn(site) || reached.callers(site.code()).isEmpty());
     }
 
     boolean isPrintedRecord(String name) {

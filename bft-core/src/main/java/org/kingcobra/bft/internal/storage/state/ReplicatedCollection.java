@@ -21,7 +21,7 @@ public interface ReplicatedCollection {
 
     /** One digest for the contents as they are now. Equal histories give equal digests. */
     default Digest root() {
-        return digestOf(pages());
+        return PageList.copyOf(pages()).digest();
     }
 
     /**
@@ -34,10 +34,5 @@ public interface ReplicatedCollection {
     /** Whether {@link #restore} gets pages that may lie on disk. Only the library's own maps can keep those from being deleted. */
     default boolean readsOnDemand() {
         return false;
-    }
-
-    /** A digest over the digests of pages, which are brought up to date. */
-    static Digest digestOf(List<Page> pages) {
-        return PageList.copyOf(pages).digest();
     }
 }

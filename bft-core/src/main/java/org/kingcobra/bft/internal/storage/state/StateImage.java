@@ -56,7 +56,8 @@ public record StateImage(ByteString summary, List<Page> pages) {
         }
     }
 
-    StateSummary readSummary() throws MalformedStateException {
+    /** @throws MalformedStateException if the summary does not decode */
+    public StateSummary readSummary() throws MalformedStateException {
         try {
             return StateSummary.parseFrom(summary);
         } catch (InvalidProtocolBufferException e) {
