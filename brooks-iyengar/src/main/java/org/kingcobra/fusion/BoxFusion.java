@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.kingcobra.fusion.BoxFusion.BoxResult.Fused;
@@ -109,7 +110,9 @@ public final class BoxFusion {
                 .sorted()
                 .distinct()
                 .toArray();
-        LineSweep sweep = new LineSweep(coordinates, across);
+        CoverTree tree = new CoverTree(coordinates.length);
+        ObjIntConsumer<Interval> cover = (side, amount) -> tree.add(
+                Arrays.binarySearch(coordinates, side.lo()), Arrays.binarySearch(coordinates, side.hi()), amount);
         List<Box> starting = sortedBy(boxes, box -> box.axis(axis).lo());
         List<Box> ending = sortedBy(boxes, box -> box.axis(axis).hi());
         Extent extent = new Extent();
@@ -120,12 +123,12 @@ public final class BoxFusion {
             boolean starts =
                     started < boxes.size() && starting.get(started).axis(axis).lo() <= end;
             if (starts) {
-                sweep.cover(starting.get(started), 1);
-                extent.see(starting.get(started).axis(axis).lo(), sweep.maximum(), needed);
+                cover.accept(starting.get(started).axis(across), 1);
+                extent.see(starting.get(started).axis(axis).lo(), tree.maximum(), needed);
                 started++;
             } else {
-                extent.see(end, sweep.maximum(), needed);
-                sweep.cover(ending.get(ended), -1);
+                extent.see(end, tree.maximum(), needed);
+                cover.accept(ending.get(ended).axis(across), -1);
                 ended++;
             }
         }
@@ -134,28 +137,6 @@ public final class BoxFusion {
 
     private static List<Box> sortedBy(List<Box> boxes, ToLongFunction<Box> key) {
         return boxes.stream().sorted(Comparator.comparingLong(key)).toList();
-    }
-
-    /** The state of the sweep line. */
-    private static final class LineSweep {
-        private final long[] coordinates;
-        private final int across;
-        private final CoverTree tree;
-
-        LineSweep(long[] coordinates, int across) {
-            this.coordinates = coordinates;
-            this.across = across;
-            tree = new CoverTree(coordinates.length);
-        }
-
-        void cover(Box box, int amount) {
-            Interval side = box.axis(across);
-            tree.add(Arrays.binarySearch(coordinates, side.lo()), Arrays.binarySearch(coordinates, side.hi()), amount);
-        }
-
-        int maximum() {
-            return tree.maximum();
-        }
     }
 
     /** The range of one axis in which points qualify, and the largest overlap so far. */

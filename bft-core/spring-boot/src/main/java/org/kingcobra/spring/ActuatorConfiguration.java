@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.metrics.FaultMeters;
 import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.spring.KingCobraProperties.Mode;
 import org.springframework.beans.factory.ObjectProvider;
@@ -110,7 +111,13 @@ final class ActuatorConfiguration {
         @Lazy
         MeterBinder kingcobraMeters(Client client, GroupProbe probe, ObjectProvider<LocalReplicas> replicas) {
             return registry -> {
-                new ClientMeters(client, probe).bindTo(registry);
+                Gauge.builder("kingcobra.client.up", () -> probe.problem().isEmpty() ? 1 : 0)
+                        .description("1 while the group answers this client")
+                        .register(registry);
+                Gauge.builder("kingcobra.client.overloaded", () -> client.isGroupOverloaded() ? 1 : 0)
+                        .description("1 while the group answers BUSY, or the client sheds calls")
+                        .register(registry);
+                new FaultMeters(client).bindTo(registry);
                 replicas.ifAvailable(
                         local -> local.metrics().forEach(replica -> new ReplicaMeters(replica).bindTo(registry)));
             };

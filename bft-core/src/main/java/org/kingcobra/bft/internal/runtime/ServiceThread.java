@@ -45,16 +45,13 @@ public final class ServiceThread {
 
     public ServiceThread(int replica) {
         this.replica = replica;
-        ordinary = Executors.newSingleThreadExecutor(task -> thread(group, replica, task, ORDINARY_ENVELOPE_BYTES));
+        ordinary = Executors.newSingleThreadExecutor(
+                task -> thread(NetworkDriver.NONE, group, replica, task, ORDINARY_ENVELOPE_BYTES));
     }
 
     /** A thread, not started, that can execute batches without large envelopes. */
     static Thread ordinary(int replica, Runnable task, NetworkDriver network) {
         return thread(network, Thread.currentThread().getThreadGroup(), replica, task, ORDINARY_ENVELOPE_BYTES);
-    }
-
-    private static Thread thread(ThreadGroup group, int replica, Runnable task, int envelopeBytes) {
-        return thread(NetworkDriver.NONE, group, replica, task, envelopeBytes);
     }
 
     private static Thread thread(
@@ -104,7 +101,7 @@ public final class ServiceThread {
 
     private static void runOnLargeStack(ThreadGroup group, int replica, Runnable task, int envelopeBytes) {
         synchronized (LARGE) {
-            Thread thread = thread(group, replica, task, envelopeBytes);
+            Thread thread = thread(NetworkDriver.NONE, group, replica, task, envelopeBytes);
             thread.start();
             Uninterruptibles.joinUninterruptibly(thread);
         }

@@ -265,7 +265,7 @@ class ConfigurationsTest {
 
     @Test
     void aClientDropsTheAnswerOfAReplacedKeyAndIgnoresLearners() {
-        ReplyCollector replies = ReplyCollector.ofReplies(
+        ReplyCollector replies = new ReplyCollector(
                 () -> group.executor.configuration(),
                 reply -> SignedReplies.verify(
                         reply, GENESIS.groupId(), group.executor.configuration(), Ed25519.fastest()),

@@ -430,7 +430,7 @@ public final class ClientCore<C> {
     }
 
     private ReplyCollector newCollector() {
-        ReplyCollector collector = ReplyCollector.ofReplies(io::configuration, this::verify, this::trustsLink);
+        ReplyCollector collector = new ReplyCollector(io::configuration, this::verify, this::trustsLink);
         collector.ignoreBefore(Limits.firstBatchOf(io.group().freshOperation()));
         return collector;
     }

@@ -40,7 +40,12 @@ public final class ReplyCollector {
     private boolean isDisputed;
     private long firstBatch;
 
-    private ReplyCollector(
+    /**
+     * For answers to an envelope: equal ones agree wherever the envelope, or a copy of it, was ordered.
+     *
+     * @param trustsLink whether an answer on a replica's link needs no signature check, as long as all answers are equal
+     */
+    public ReplyCollector(
             Supplier<Configuration> newest, Function<SignedReply, Decoded<Verified>> verify, IntPredicate trustsLink) {
         this.trustsLink = trustsLink;
         this.newest = newest;
@@ -48,16 +53,6 @@ public final class ReplyCollector {
         this.size = configuration.size();
         this.answers = new ReceivedAnswers(verify);
         this.contradictions = new Contradictions(configuration, answers);
-    }
-
-    /**
-     * For answers to an envelope: equal ones agree wherever the envelope, or a copy of it, was ordered.
-     *
-     * @param trustsLink whether an answer on a replica's link needs no signature check, as long as all answers are equal
-     */
-    public static ReplyCollector ofReplies(
-            Supplier<Configuration> newest, Function<SignedReply, Decoded<Verified>> verify, IntPredicate trustsLink) {
-        return new ReplyCollector(newest, verify, trustsLink);
     }
 
     /** Checks the signature of every answer from now on, also of late ones. */

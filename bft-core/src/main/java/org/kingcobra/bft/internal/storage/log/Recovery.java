@@ -235,19 +235,9 @@ final class Recovery {
     }
 
     /** One segment as it was read: its chain of intact frames, and the bytes after them. */
-    static final class ReadSegment {
+    record ReadSegment(ByteString bytes, SegmentHeader header, ImmutableList<LocatedFrame> frames) {
         /** A frame, and its end offset in the file. */
         record LocatedFrame(Frame frame, long end) {}
-
-        private final ByteString bytes;
-        private final SegmentHeader header;
-        private final ImmutableList<LocatedFrame> frames;
-
-        private ReadSegment(ByteString bytes, SegmentHeader header, ImmutableList<LocatedFrame> frames) {
-            this.bytes = bytes;
-            this.header = header;
-            this.frames = frames;
-        }
 
         /** Empty unless the bytes begin as this owner's segment with this index. */
         static Optional<ReadSegment> read(ByteString bytes, ByteString owner, long index) {
@@ -272,16 +262,8 @@ final class Recovery {
             return frames.build();
         }
 
-        SegmentHeader header() {
-            return header;
-        }
-
         Frame opening() {
             return frames.get(0).frame();
-        }
-
-        List<LocatedFrame> frames() {
-            return frames;
         }
 
         LocatedFrame last() {

@@ -7,14 +7,11 @@ import org.kingcobra.bft.internal.message.Slot;
 /**
  * Decides when log compaction may discard a record. A record is obsolete once a checkpoint covers its sequence number,
  * or once a newer record on the same subject (its <i>topic</i>) supersedes it.
+ * It is needed either up to a sequence or under a topic, never both.
  */
-final class Retention {
-    /** A record is needed either up to a sequence or under a topic, never both. */
-    record Need(long sequence, Optional<RecordTopic> topic) {}
+record Retention(long sequence, Optional<RecordTopic> topic) {
 
-    private Retention() {}
-
-    static Need of(LogRecord entry) {
+    static Retention of(LogRecord entry) {
         if (entry instanceof LogRecord.Wrote wrote) {
             return until(wrote.write().slot().sequence());
         } else if (entry instanceof LogRecord.Accepted accepted) {
@@ -34,12 +31,12 @@ final class Retention {
         }
     }
 
-    private static Need until(long sequence) {
-        return new Need(sequence, Optional.empty());
+    private static Retention until(long sequence) {
+        return new Retention(sequence, Optional.empty());
     }
 
-    private static Need newest(RecordTopic.Kind kind, Slot regency) {
-        return new Need(0, Optional.of(new RecordTopic(kind, regency.membership())));
+    private static Retention newest(RecordTopic.Kind kind, Slot regency) {
+        return new Retention(0, Optional.of(new RecordTopic(kind, regency.membership())));
     }
 
     /**

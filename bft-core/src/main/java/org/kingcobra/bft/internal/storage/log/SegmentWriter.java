@@ -88,7 +88,7 @@ final class SegmentWriter {
             retained.add(entry, new RetainedSegments.Place(index, Math.toIntExact(bytes)), frame.bytes(), salt);
             chain = Chain.endingIn(frame);
             bytes += frame.bytes();
-            Retention.Need need = Retention.of(entry);
+            Retention need = Retention.of(entry);
             need.topic().ifPresent(topic -> newest.put(topic, entry));
             segments.merge(index, need.sequence(), Math::max);
         } else {

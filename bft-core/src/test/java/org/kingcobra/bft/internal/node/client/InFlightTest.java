@@ -15,7 +15,7 @@ class InFlightTest {
     private final InFlight<String> sent = new InFlight<>();
 
     private void answer(long first, boolean hasExpired) {
-        ReplyCollector collector = ReplyCollector.ofReplies(
+        ReplyCollector collector = new ReplyCollector(
                 () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> true);
         var envelope = new InFlight.OutgoingEnvelope<String>(ByteString.EMPTY, first, List.of(), collector);
         sent.put(envelope);

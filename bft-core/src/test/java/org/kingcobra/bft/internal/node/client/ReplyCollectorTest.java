@@ -26,7 +26,7 @@ class ReplyCollectorTest {
     private static final ByteString TRUTH = ByteString.copyFromUtf8("truth");
     private static final ByteString FALSE_RESULT = ByteString.copyFromUtf8("lie");
 
-    private final ReplyCollector replies = ReplyCollector.ofReplies(
+    private final ReplyCollector replies = new ReplyCollector(
             () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
 
     @Test
@@ -171,7 +171,7 @@ class ReplyCollectorTest {
     @Test
     void anotherAnswerAtAnInventedSequenceLeavesOutABatchThatOthersSigned() {
         for (long invented : List.of(2L, 9L)) {
-            ReplyCollector collector = ReplyCollector.ofReplies(
+            ReplyCollector collector = new ReplyCollector(
                     () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
             collector.add(3, signed(3, invented, FALSE_RESULT));
             collector.add(0, signed(0, 5, TRUTH));
@@ -195,7 +195,7 @@ class ReplyCollectorTest {
         for (ByteString accepted : List.of(notFitting, whole, forgotten, expired)) {
             for (ByteString told : List.of(notFitting, whole, forgotten, expired, falseAnswer)) {
                 for (long elsewhere : List.of(2L, 9L)) {
-                    ReplyCollector collector = ReplyCollector.ofReplies(
+                    ReplyCollector collector = new ReplyCollector(
                             () -> Configuration.first(Replies.GENESIS.replicas()), Replies::verify, replica -> false);
                     collector.add(3, signed(3, elsewhere, told));
                     collector.add(0, signed(0, 5, accepted));
