@@ -1,7 +1,9 @@
 package org.kingcobra.court;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
@@ -94,18 +96,13 @@ public final class CourtService implements Standing.Registry, MarketCourt {
             return access.sees(reader, key) ? record(key) : record(key).redactedFor(reader);
         };
         service.query(LookUpMember.class, (query, reader) -> chargedRecord.apply(query.key(), reader));
-        service.query(
-                ListSuspended.class,
-                (query, reader) -> members.suspendedAfter(query.after())
-                        .limit(CourtLimits.LISTED_MEMBERS)
+        BiFunction<Stream<ClientId>, Requester, List<MemberRecord>> page =
+                (keys, reader) -> keys.limit(CourtLimits.LISTED_MEMBERS)
                         .map(key -> chargedRecord.apply(key, reader))
-                        .toList());
+                        .toList();
         service.query(
-                ListMembers.class,
-                (query, reader) -> members.keysAfter(query.after())
-                        .limit(CourtLimits.LISTED_MEMBERS)
-                        .map(key -> chargedRecord.apply(key, reader))
-                        .toList());
+                ListSuspended.class, (query, reader) -> page.apply(members.suspendedAfter(query.after()), reader));
+        service.query(ListMembers.class, (query, reader) -> page.apply(members.keysAfter(query.after()), reader));
     }
 
     private void onDoubleSpend(DoubleSpendAttempted attempt, Invocation call) {

@@ -41,6 +41,11 @@ public final class HttpProblem extends Exception {
         this(status, reason, detail, ImmutableMap.of());
     }
 
+    /** A problem whose detail is the message of a failure. */
+    private HttpProblem(HttpResponseStatus status, String reason, Throwable failure) {
+        this(status, reason, String.valueOf(failure.getMessage()));
+    }
+
     /** @param extensions further fields of the problem */
     HttpProblem(HttpResponseStatus status, String reason, String detail, ImmutableMap<String, ?> extensions) {
         super(detail, null, false, false);
@@ -82,9 +87,7 @@ public final class HttpProblem extends Exception {
     public static FullHttpResponse responseTo(ClientException failure) {
         if (failure instanceof NoReceiptException answered) {
             return answered.reply().isDone()
-                    ? new HttpProblem(
-                                    HttpResponseStatus.BAD_GATEWAY, "NO_RECEIPT", String.valueOf(failure.getMessage()))
-                            .response()
+                    ? new HttpProblem(HttpResponseStatus.BAD_GATEWAY, "NO_RECEIPT", failure).response()
                     : of(answered.reply()).response();
         }
         if (!(failure instanceof ResultForgottenException forgotten)) {
@@ -92,23 +95,15 @@ public final class HttpProblem extends Exception {
         }
         return forgotten.effective()
                 ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NO_CONTENT)
-                : new HttpProblem(
-                                HttpResponseStatus.CONFLICT,
-                                CoreStatus.RESULT_FORGOTTEN.name(),
-                                String.valueOf(failure.getMessage()))
-                        .response();
+                : new HttpProblem(HttpResponseStatus.CONFLICT, CoreStatus.RESULT_FORGOTTEN.name(), failure).response();
     }
 
     static HttpProblem unanswered(Throwable cause) {
         if (cause instanceof ClientNotPermittedException) {
-            return new HttpProblem(
-                    HttpResponseStatus.FORBIDDEN,
-                    CoreStatus.CLIENT_NOT_PERMITTED.name(),
-                    String.valueOf(cause.getMessage()));
+            return new HttpProblem(HttpResponseStatus.FORBIDDEN, CoreStatus.CLIENT_NOT_PERMITTED.name(), cause);
         }
         return cause instanceof NotSentException
-                ? new HttpProblem(
-                        HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", String.valueOf(cause.getMessage()))
+                ? new HttpProblem(HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", cause)
                 : new HttpProblem(
                         HttpResponseStatus.GATEWAY_TIMEOUT,
                         "OUTCOME_UNKNOWN",

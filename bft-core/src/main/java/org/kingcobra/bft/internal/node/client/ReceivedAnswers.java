@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.node.client;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -152,30 +151,25 @@ public final class ReceivedAnswers {
 
     /** Whether all answers name the same batch, and agree on it. */
     boolean areAtOnePosition() {
-        Position common = null;
-        for (List<ReplicaAnswer> own : byReplica.values()) {
-            for (ReplicaAnswer answer : own) {
-                if (common != null && !common.equals(answer.position())) {
-                    return false;
-                }
-                common = answer.position();
-            }
-        }
-        return true;
+        return agreeOn(ReplicaAnswer::position);
     }
 
     /** Whether two answers differ in their leaf, or in what they say of a batch. */
     boolean differ() {
-        ByteString common = null;
+        return !agreeOn(ReplicaAnswer::leaf) || !areAtOnePosition();
+    }
+
+    private boolean agreeOn(Function<ReplicaAnswer, Object> part) {
+        Object common = null;
         for (List<ReplicaAnswer> own : byReplica.values()) {
             for (ReplicaAnswer answer : own) {
-                if (common != null && !common.equals(answer.leaf())) {
-                    return true;
+                if (common != null && !common.equals(part.apply(answer))) {
+                    return false;
                 }
-                common = answer.leaf();
+                common = part.apply(answer);
             }
         }
-        return !areAtOnePosition();
+        return true;
     }
 
     /** Whether an answer was dropped for its signature. */

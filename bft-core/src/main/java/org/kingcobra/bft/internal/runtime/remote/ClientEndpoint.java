@@ -380,29 +380,30 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         String address = Optional.ofNullable(routes().get(replicaId))
                 .map(route -> route.address().toString())
                 .orElse("");
-        LinkReport report = compared.reports().get(replicaId);
         Optional<Connection> link = Optional.ofNullable(newestLinks.get(replicaId));
-        if (report == null || link.isEmpty()) {
-            return new MemberStatus(
-                    replicaId,
-                    holder.key(),
-                    holder.party(),
-                    address,
-                    holder.votes(),
-                    holder.isStandby(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    transport.problem(replicaId).isEmpty()
-                            ? "no answer within " + timeout.toMillis() + " ms"
-                            : transport.problem(replicaId));
-        }
+        Optional<LinkReport> report = link.map(linked -> compared.reports().get(replicaId));
+        String silence = transport.problem(replicaId).isEmpty()
+                ? "no answer within " + timeout.toMillis() + " ms"
+                : transport.problem(replicaId);
+        return new MemberStatus(
+                replicaId,
+                holder.key(),
+                holder.party(),
+                address,
+                holder.votes(),
+                holder.isStandby(),
+                report.map(compared::health),
+                report.map(own -> selfReport(own, link.orElseThrow())),
+                report.isEmpty() ? silence : "");
+    }
 
-        SelfReport own = new SelfReport(
+    private static SelfReport selfReport(LinkReport report, Connection link) {
+        return new SelfReport(
                 report.getSequence(),
                 new Digest(report.getChainHead()),
                 report.getLeader(),
                 report.getLinkedPeers(),
-                link.get().peerExpiry(),
+                link.peerExpiry(),
                 Optional.of(report.getHistory())
                         .filter(bytes -> !bytes.isEmpty())
                         .map(Digest::new),
@@ -418,16 +419,6 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 Maps.transformValues(report.getThreadNanosMap(), Duration::ofNanos),
                 new Split.Trace(LinkCodec.prefixes(report.getHeads()), LinkCodec.prefixes(report.getStates())),
                 LinkCodec.catchUp(report));
-        return new MemberStatus(
-                replicaId,
-                holder.key(),
-                holder.party(),
-                address,
-                holder.votes(),
-                holder.isStandby(),
-                Optional.of(compared.health(report)),
-                Optional.of(own),
-                "");
     }
 
     /** Waits until the replicas have answered a new probe, or until the timeout. */
