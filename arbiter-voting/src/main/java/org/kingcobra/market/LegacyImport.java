@@ -1,5 +1,6 @@
 package org.kingcobra.market;
 
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The parsed contents of a queue file in the legacy format.
@@ -65,11 +67,33 @@ public record LegacyImport(
             throw new IllegalArgumentException(
                     "expected a file of at most " + FILE_BYTES_MAX + " bytes, got " + file.size());
         }
-        Reading reading = new Reading();
-        for (int from = 0; from < file.size(); from += RECORD_BYTES) {
-            reading.record(file.substring(from, Math.min(from + RECORD_BYTES, file.size())));
+        Map<LegacyMessage.Name, LegacyMessage> applied = new LinkedHashMap<>();
+        List<Duplicate> duplicates = new ArrayList<>();
+        List<Malformed> malformed = new ArrayList<>();
+        int records = (file.size() + RECORD_BYTES - 1) / RECORD_BYTES;
+        int replies = 0;
+        int garbageTails = 0;
+        for (int record = 0; record < records; record++) {
+            ByteString bytes =
+                    file.substring(record * RECORD_BYTES, Math.min((record + 1) * RECORD_BYTES, file.size()));
+            int end = textLength(bytes);
+            garbageTails += IntStream.range(end, bytes.size()).anyMatch(at -> bytes.byteAt(at) != 0) ? 1 : 0;
+            Optional<LegacyMessage> parsed =
+                    LegacyMessage.parse(bytes.substring(0, end).toString(StandardCharsets.ISO_8859_1));
+            if (bytes.size() < RECORD_BYTES) {
+                malformed.add(new Malformed(record, "expected " + RECORD_BYTES + " bytes, got " + bytes.size()));
+            } else if (parsed.isEmpty()) {
+                malformed.add(new Malformed(record, "expected REQUEST#<hex>#<digits>:<digits> or REPLY#..."));
+            } else {
+                LegacyMessage message = parsed.get();
+                replies += message.kind() == MessageHeader.Kind.REPLY ? 1 : 0;
+                LegacyMessage first = applied.putIfAbsent(message.name(), message);
+                if (first != null) {
+                    duplicates.add(new Duplicate(record, message.name(), first.equals(message)));
+                }
+            }
         }
-        return reading.end();
+        return new LegacyImport(records, List.copyOf(applied.values()), duplicates, malformed, replies, garbageTails);
     }
 
     /**
@@ -87,68 +111,14 @@ public record LegacyImport(
         for (int at = 0; at < clean.length; at += RECORD_BYTES) {
             record = refused.nextClearBit(record + 1);
             ByteString bytes = file.substring(record * RECORD_BYTES, (record + 1) * RECORD_BYTES);
-            bytes.substring(0, Reading.textLength(bytes)).copyTo(clean, at);
+            bytes.substring(0, textLength(bytes)).copyTo(clean, at);
         }
         return ByteString.copyFrom(clean);
     }
 
-    private static final class Reading {
-        private final Map<LegacyMessage.Name, LegacyMessage> applied = new LinkedHashMap<>();
-        private final List<Duplicate> duplicates = new ArrayList<>();
-        private final List<Malformed> malformed = new ArrayList<>();
-        private int records;
-        private int replies;
-        private int garbageTails;
-
-        void record(ByteString bytes) {
-            int record = records++;
-            int end = textLength(bytes);
-            if (hasContent(bytes.substring(end))) {
-                garbageTails++;
-            }
-            Optional<LegacyMessage> message =
-                    LegacyMessage.parse(bytes.substring(0, end).toString(StandardCharsets.ISO_8859_1));
-            if (bytes.size() < RECORD_BYTES) {
-                malformed.add(new Malformed(record, "expected " + RECORD_BYTES + " bytes, got " + bytes.size()));
-            } else if (message.isEmpty()) {
-                malformed.add(new Malformed(record, "expected REQUEST#<hex>#<digits>:<digits> or REPLY#..."));
-            } else {
-                apply(record, message.get());
-            }
-        }
-
-        private void apply(int record, LegacyMessage message) {
-            if (message.kind() == MessageHeader.Kind.REPLY) {
-                replies++;
-            }
-            LegacyMessage first = applied.putIfAbsent(message.name(), message);
-            if (first != null) {
-                duplicates.add(new Duplicate(record, message.name(), first.equals(message)));
-            }
-        }
-
-        private static int textLength(ByteString bytes) {
-            for (int i = 0; i < bytes.size(); i++) {
-                if (bytes.byteAt(i) == 0) {
-                    return i;
-                }
-            }
-            return bytes.size();
-        }
-
-        private static boolean hasContent(ByteString tail) {
-            for (int i = 0; i < tail.size(); i++) {
-                if (tail.byteAt(i) != 0) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        LegacyImport end() {
-            return new LegacyImport(
-                    records, List.copyOf(applied.values()), duplicates, malformed, replies, garbageTails);
-        }
+    private static int textLength(ByteString bytes) {
+        int end = Bytes.indexOf(bytes.toByteArray(), (byte) 0);
+        return end < 0 ? bytes.size() : end;
     }
 
     /**
@@ -186,12 +156,7 @@ public record LegacyImport(
          * The id of a legacy message: hexadecimal digits and two clock readings, all opaque. The digits are not an
          * address, the readings may count from boot, and one id can occur many times.
          */
-        public record LegacyId(String hex, String stamp) implements Comparable<LegacyId> {
-            @Override
-            public int compareTo(LegacyId other) {
-                int byHex = hex.compareTo(other.hex);
-                return byHex != 0 ? byHex : stamp.compareTo(other.stamp);
-            }
+        public record LegacyId(String hex, String stamp) {
 
             @Override
             public String toString() {

@@ -100,7 +100,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
             return true;
         }
         Optional<Envelope> valid = check.check(bytes).toOptional();
-        valid.ifPresent(envelope -> verified.put(digest, envelope));
+        valid.ifPresent(checked -> verified.put(digest, checked));
         return valid.isPresent();
     }
 

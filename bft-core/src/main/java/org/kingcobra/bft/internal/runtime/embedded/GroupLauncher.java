@@ -101,6 +101,10 @@ public final class GroupLauncher implements Replicas.Launcher {
 
     @Override
     public List<String> engines() {
+        return engineNames();
+    }
+
+    private static List<String> engineNames() {
         return Stream.concat(
                         Stream.of(EmbeddedGroup.ENGINE),
                         providers().stream().filter(EngineProvider::isAvailable).map(EngineProvider::name))
@@ -124,7 +128,7 @@ public final class GroupLauncher implements Replicas.Launcher {
                 .filter(known -> known.name().equals(engine))
                 .findFirst()
                 .orElseThrow(() -> new GroupStartException("unknown engine " + engine + "; the class path provides "
-                        + new GroupLauncher().engines() + ": add its module, such as org.kingcobra:bft-bftsmart"));
+                        + engineNames() + ": add its module, such as org.kingcobra:bft-bftsmart"));
     }
 
     private static List<EngineProvider> providers() {
