@@ -1,5 +1,7 @@
 package org.kingcobra.fusion;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.Rational;
@@ -49,19 +51,19 @@ public final class BrooksIyengar {
     public static FusionResult fuse(
             FusionParameters parameters, List<SensorReport> reports, Estimator estimator, FusionWorkspace scratch) {
         Round round = new Round(parameters, reports);
-        int missing = round.missing();
+        int missing = round.missing;
         if (missing > parameters.tau()) {
-            return new TooFewReadings(round.present(), parameters.needed());
+            return new TooFewReadings(round.present, parameters.needed());
         }
-        if (missing + round.proven().size() > parameters.tau()) {
-            return new AssumptionViolated(round.proven(), missing, parameters.tau());
+        if (missing + round.proven.size() > parameters.tau()) {
+            return new AssumptionViolated(round.proven, missing, parameters.tau());
         }
-        Outcome outcome = scratch.fuse(parameters, round.lows(), round.highs(), round.present(), estimator);
+        Outcome outcome = scratch.fuse(parameters, round.lows, round.highs, round.present, estimator);
         if (outcome == Outcome.NO_QUORUM) {
             int minFaulty = parameters.sensors() - scratch.maxOverlap();
             SelfCheck.check(
                     minFaulty > parameters.tau(), "no quorum, yet only %s of tau %s", minFaulty, parameters.tau());
-            return new NoQuorum(scratch.maxOverlap(), parameters.needed(), round.present(), minFaulty);
+            return new NoQuorum(scratch.maxOverlap(), parameters.needed(), round.present, minFaulty);
         }
         return fused(parameters, round, new Estimate(estimator, scratch.estimate()), scratch);
     }
@@ -77,17 +79,76 @@ public final class BrooksIyengar {
     private static Fused fused(FusionParameters parameters, Round round, Estimate estimate, FusionWorkspace scratch) {
         List<Accused> accused = round.accusedGiven(scratch);
         SelfCheck.check(
-                accused.size() + round.missing() <= parameters.tau(),
+                accused.size() + round.missing <= parameters.tau(),
                 "%s accused or missing exceed tau %s",
-                accused.size() + round.missing(),
+                accused.size() + round.missing,
                 parameters.tau());
         return new Fused(
                 new Interval(scratch.boundLo(), scratch.boundHi()),
                 estimate,
                 scratch.regions().toList(),
                 scratch.maxOverlap(),
-                round.present(),
+                round.present,
                 accused,
                 parameters.tau());
+    }
+
+    /** The sensor reports of one round, converted to the parallel arrays on which the fusion algorithm works. */
+    private static final class Round {
+        private final long[] lows;
+        private final long[] highs;
+        private final int[] sensorOfReading;
+        /** Equivocators and violators, by sensor index. */
+        private final List<Accused> proven = new ArrayList<>();
+
+        private int present;
+        private int missing;
+
+        Round(FusionParameters parameters, List<SensorReport> reports) {
+            int sensors = parameters.sensors();
+            if (reports.size() != sensors) {
+                throw new IllegalArgumentException(
+                        "expected one report for each of " + sensors + " sensors, got " + reports.size());
+            }
+            lows = new long[sensors];
+            highs = new long[sensors];
+            sensorOfReading = new int[sensors];
+            int sensor = 0;
+            for (SensorReport report : reports) {
+                file(sensor++, report);
+            }
+            SelfCheck.check(
+                    present + missing + proven.size() == sensors, "%s readings do not add up to %s", present, sensors);
+        }
+
+        /**
+         * The provably faulty sensors, and those whose reading meets no qualifying point of the fusion in {@code scratch}.
+         */
+        List<Accused> accusedGiven(FusionWorkspace scratch) {
+            List<Accused> accused = new ArrayList<>(proven);
+            for (int i = 0; i < present; i++) {
+                if (scratch.isDisjointFromRegions(lows[i], highs[i])) {
+                    accused.add(new Accused(sensorOfReading[i], SensorFault.DISJOINT_FROM_REGIONS));
+                }
+            }
+            accused.sort(Comparator.comparingInt(Accused::sensor));
+            return accused;
+        }
+
+        /** Sorts a report into the columns, the count of missing reports, or the proven faults. */
+        private void file(int sensor, SensorReport report) {
+            if (report instanceof SensorReport.Reading reading) {
+                lows[present] = reading.interval().lo();
+                highs[present] = reading.interval().hi();
+                sensorOfReading[present] = sensor;
+                present++;
+                return;
+            }
+            switch ((SensorReport.Unusable) report) {
+                case MISSING -> missing++;
+                case EQUIVOCATION -> proven.add(new Accused(sensor, SensorFault.EQUIVOCATION));
+                case PROTOCOL_VIOLATION -> proven.add(new Accused(sensor, SensorFault.PROTOCOL_VIOLATION));
+            }
+        }
     }
 }
