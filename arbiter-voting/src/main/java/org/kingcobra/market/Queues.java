@@ -110,7 +110,7 @@ final class Queues {
                 .keys()
                 .findFirst()
                 .orElseThrow(() -> new RefusedException(MarketStatus.QUEUE_EMPTY));
-        claims.take(call.client(), MarketStatus.QUOTA_EXHAUSTED);
+        claims.take(call.client());
         QueueItem item = ready.remove(position).orElseThrow().deliveredOnceMore();
         TimerId end = call.afterMicros(command.leaseMicros(), new ItemLeaseEnd(position));
         claimed.put(position, new ItemLease(item, call.client(), end));

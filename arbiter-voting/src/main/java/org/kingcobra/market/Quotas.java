@@ -22,9 +22,9 @@ final class Quotas {
     }
 
     /** Counts one more, or refuses for this reason. */
-    void take(ClientId client, MarketStatus exhausted) {
+    void take(ClientId client) {
         int used = usedBy(client);
-        RefusedException.unless(used < limit, exhausted);
+        RefusedException.unless(used < limit, MarketStatus.QUOTA_EXHAUSTED);
         counts.put(client, used + 1);
     }
 

@@ -105,8 +105,8 @@ final class RequestStore {
     /** Adds an open request and returns it with its deadline, or refuses if its buyer has reached a limit. */
     ServiceRequest open(ServiceRequest undated, TimerId deadline) {
         ServiceRequest request = current(new StoredRequest(undated, deadline));
-        openOfProviders.take(request.provider(), MarketStatus.QUOTA_EXHAUSTED);
-        openOfBuyers.take(request.buyer(), MarketStatus.QUOTA_EXHAUSTED);
+        openOfProviders.take(request.provider());
+        openOfBuyers.take(request.buyer());
         requests.put(request.id(), new StoredRequest(request, deadline));
         reserved.put(request.id(), ROOM_FOR_GOODS);
         openByProvider.put(OpenByProvider.of(request), Done.DONE);

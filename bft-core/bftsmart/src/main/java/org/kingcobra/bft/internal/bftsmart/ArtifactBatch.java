@@ -220,16 +220,7 @@ record ArtifactBatch(List<Slice> slices) {
      * External validity of a proposed value: each envelope is well-formed, has the right id, and is admitted by this
      * replica.
      */
-    static final class Validity {
-        private final ArtifactBatch.Limits limits;
-        private final ArtifactPool pool;
-        private final Predicate<byte[]> admits;
-
-        Validity(ArtifactBatch.Limits limits, ArtifactPool pool, Predicate<byte[]> admits) {
-            this.limits = limits;
-            this.pool = pool;
-            this.admits = admits;
-        }
+    record Validity(ArtifactBatch.Limits limits, ArtifactPool pool, Predicate<byte[]> admits) {
 
         boolean holdsFor(byte[] value) {
             Optional<ArtifactBatch> batch = ArtifactBatch.parse(value, limits);

@@ -275,10 +275,7 @@ final class MessageGuard extends MessageHandler {
         private static final long MIB = 1L << 20;
 
         static QueueBytes ofThisMachine(int replicas) {
-            return of(Runtime.getRuntime().maxMemory() / replicas);
-        }
-
-        static QueueBytes of(long heapShare) {
+            long heapShare = Runtime.getRuntime().maxMemory() / replicas;
             return new QueueBytes(
                     Math.min(128 * MIB, heapShare / 8),
                     Math.min(8 * MIB, heapShare / 64),

@@ -1,14 +1,15 @@
 package org.kingcobra.bft.internal.bftsmart;
 
+import static java.util.Objects.requireNonNull;
+
 import bftsmart.consensus.messages.ConsensusMessage;
 import bftsmart.consensus.messages.MessageFactory;
 import bftsmart.tom.core.TOMLayer;
 import bftsmart.tom.leaderchange.LCMessage;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,8 +39,7 @@ final class ProposalFetcher {
     private final VoteBuffer voteBuffer;
     private final long keptBytesMax;
     private final long fetchDelayNanos;
-    private final Map<Integer, byte[]> kept = new HashMap<>();
-    private final Deque<Integer> keptInOrder = new ArrayDeque<>();
+    private final Map<Integer, byte[]> kept = new LinkedHashMap<>();
     private final Set<Served> served = new HashSet<>();
     private long keptBytes;
     private int waitingFor = -1;
@@ -60,14 +60,11 @@ final class ProposalFetcher {
     /** Keeps a valid proposal for replicas that may ask for it. */
     void keep(int instance, byte[] value) {
         if (kept.putIfAbsent(instance, value) == null) {
-            keptInOrder.addLast(instance);
             keptBytes += value.length;
         }
-        while ((keptBytes > keptBytesMax && keptInOrder.size() > KEPT_VALUES_MIN)
-                || keptInOrder.size() > KEPT_VALUES_MAX) {
-            int oldest = keptInOrder.removeFirst();
-            byte[] dropped = kept.remove(oldest);
-            keptBytes -= dropped == null ? 0 : dropped.length;
+        while ((keptBytes > keptBytesMax && kept.size() > KEPT_VALUES_MIN) || kept.size() > KEPT_VALUES_MAX) {
+            int oldest = kept.keySet().iterator().next();
+            keptBytes -= requireNonNull(kept.remove(oldest)).length;
             served.removeIf(request -> request.instance() <= oldest);
         }
     }

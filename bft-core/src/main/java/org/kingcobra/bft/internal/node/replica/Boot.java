@@ -257,11 +257,6 @@ public record Boot(
             return roster(executor.newestMembership());
         }
 
-        /** The membership id of the newest roster. */
-        static long newestId(BatchExecutor executor) {
-            return executor.newestMembership().id();
-        }
-
         private static Roster roster(MembershipChange membership) {
             return new Roster(
                     membership.id(),

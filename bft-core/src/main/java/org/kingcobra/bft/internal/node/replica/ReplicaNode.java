@@ -737,7 +737,7 @@ public final class ReplicaNode {
         }
         DecidedBatch batch = new DecidedBatch(
                 sequence, effect.batch().envelopes(), effect.batch().digests());
-        long before = Rosters.newestId(executor);
+        long before = executor.newestMembership().id();
         schedule.logged(effect.batch().bytes());
         Digest previousHead = executor.chainHead();
         BatchOutcome execution = io.execute(batch, () -> apply(batch));
@@ -752,7 +752,7 @@ public final class ReplicaNode {
         reads.onExecuted(execution.work(), clock.shellMicros());
         log.ifPresent(ReplicaLog::writeSlice);
         onStateChanged();
-        boolean hasOrdered = Rosters.newestId(executor) > before;
+        boolean hasOrdered = executor.newestMembership().id() > before;
         Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(executor)) : Optional.empty();
         events.add(new Event.Executed(sequence, ordered, execution.work()));
         if (schedule.lastSequence() == sequence) {

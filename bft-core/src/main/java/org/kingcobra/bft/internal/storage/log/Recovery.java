@@ -241,17 +241,15 @@ final class Recovery {
 
         /** Empty unless the bytes begin as this owner's segment with this index. */
         static Optional<ReadSegment> read(ByteString bytes, ByteString owner, long index) {
-            Optional<Frame> opening =
-                    Frame.at(bytes, 0, Frame.OPENING).filter(frame -> frame.kind() == FrameKind.SEGMENT);
-            return opening.flatMap(frame -> SegmentHeader.decode(frame.payload()))
+            return SegmentHeader.of(bytes)
                     .filter(header ->
                             header.owner().equals(owner) && header.index() == index && header.begin() <= index)
-                    .map(header -> new ReadSegment(bytes, header, frames(bytes, header.salt(), opening.orElseThrow())));
+                    .map(header -> new ReadSegment(bytes, header, frames(bytes, header.salt())));
         }
 
-        private static ImmutableList<LocatedFrame> frames(ByteString bytes, long salt, Frame opening) {
+        private static ImmutableList<LocatedFrame> frames(ByteString bytes, long salt) {
             ImmutableList.Builder<LocatedFrame> frames = ImmutableList.builder();
-            Optional<Frame> next = Optional.of(opening);
+            Optional<Frame> next = Frame.at(bytes, 0, Frame.OPENING);
             int end = 0;
             while (next.isPresent()) {
                 Chain chain = Chain.endingIn(next.get());
