@@ -4,7 +4,11 @@ import com.google.protobuf.ByteString;
 import io.micrometer.observation.ObservationRegistry;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
+import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.GroupStoppedException;
 
 /** The requests that an {@link HttpListener} serves. Every method is safe to call from any thread. */
 public abstract class GatewayApi {
@@ -13,8 +17,18 @@ public abstract class GatewayApi {
 
     final Client client;
 
-    GatewayApi(Client client) {
+    private final Consumer<ClientException> onEnded;
+
+    GatewayApi(Client client, Consumer<ClientException> onEnded) {
         this.client = client;
+        this.onEnded = onEnded;
+    }
+
+    /** Tells the owner if a request has failed because the client has ended for good. */
+    void reportIfEnded(Throwable cause) {
+        if (cause instanceof GroupStoppedException || cause instanceof GroupClosedException) {
+            onEnded.accept((ClientException) cause);
+        }
     }
 
     /** Reports each later request to this registry. */

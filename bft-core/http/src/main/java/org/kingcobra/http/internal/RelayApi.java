@@ -21,8 +21,6 @@ import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.GroupClosedException;
-import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.idempotency.IdempotencyService;
@@ -53,7 +51,6 @@ public final class RelayApi extends GatewayApi {
     private final Relay relay;
     private final RequestLabels labels;
     private final List<String> services;
-    private final Consumer<ClientException> onEnded;
 
     /** It has one key. */
     private final LoadingCache<Boolean, ApiSchema> schema;
@@ -65,11 +62,10 @@ public final class RelayApi extends GatewayApi {
      * @param onEnded is called when a request finds that the client has ended for good
      */
     public RelayApi(Client client, List<String> services, Consumer<ClientException> onEnded) {
-        super(client);
+        super(client, onEnded);
         this.relay = Relay.of(client);
         this.labels = new RequestLabels(client);
         this.services = services;
-        this.onEnded = onEnded;
         this.schema = CacheBuilder.newBuilder()
                 .expireAfterWrite(HttpApi.SCHEMA_LIFETIME)
                 .build(CacheLoader.from(() -> Describe.ask(client)));
@@ -91,10 +87,7 @@ public final class RelayApi extends GatewayApi {
         } catch (HttpProblem problem) {
             exchange.respond(problem.response());
         } catch (ClientException | UncheckedExecutionException e) {
-            Throwable cause = Throwables.getRootCause(e);
-            if (cause instanceof GroupStoppedException || cause instanceof GroupClosedException) {
-                onEnded.accept((ClientException) cause);
-            }
+            reportIfEnded(Throwables.getRootCause(e));
             String detail =
                     "The group is down or busy, or this key or its party has too many calls under way. Try again.";
             exchange.respond(new HttpProblem(HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", detail).response());
