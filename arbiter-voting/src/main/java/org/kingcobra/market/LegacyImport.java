@@ -157,7 +157,6 @@ public record LegacyImport(
          * address, the readings may count from boot, and one id can occur many times.
          */
         public record LegacyId(String hex, String stamp) {
-
             @Override
             public String toString() {
                 return hex + "#" + stamp;

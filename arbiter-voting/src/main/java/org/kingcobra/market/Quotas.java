@@ -21,7 +21,7 @@ final class Quotas {
         return counts.getOrDefault(client, 0);
     }
 
-    /** Counts one more, or refuses for this reason. */
+    /** Counts one more, or refuses as {@link MarketStatus#QUOTA_EXHAUSTED}. */
     void take(ClientId client) {
         int used = usedBy(client);
         RefusedException.unless(used < limit, MarketStatus.QUOTA_EXHAUSTED);

@@ -122,7 +122,8 @@ public final class BrooksIyengar {
         }
 
         /**
-         * The provably faulty sensors, and those whose reading meets no qualifying point of the fusion in {@code scratch}.
+         * The provably faulty sensors, and those whose reading meets no qualifying point of the fusion in
+         * {@code scratch}.
          */
         List<Accused> accusedGiven(FusionWorkspace scratch) {
             List<Accused> accused = new ArrayList<>(proven);

@@ -197,8 +197,10 @@ final class ProofCheck {
     /** The query within an ordered read. */
     private static Optional<RequestedOperation> query(RequestedOperation asked) {
         // The group has answered these bytes, so malformed ones are shown as they are.
-        return BoundedProtoParser.tryParse(CoreCommandProto.getDefaultInstance(), asked.payload())
-                .filter(command -> asked.service() == CoreCommands.TAG && command.hasRead())
+        return Optional.of(asked)
+                .filter(sent -> sent.service() == CoreCommands.TAG)
+                .flatMap(core -> BoundedProtoParser.tryParse(CoreCommandProto.getDefaultInstance(), core.payload()))
+                .filter(CoreCommandProto::hasRead)
                 .map(CoreCommandProto::getRead)
                 .map(read -> new RequestedOperation(read.getService(), read.getQuery()));
     }

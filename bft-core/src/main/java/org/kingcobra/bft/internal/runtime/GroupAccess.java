@@ -23,7 +23,6 @@ import org.kingcobra.bft.status.ReplicaFault;
 
 /** The services that a client needs from its group. */
 public interface GroupAccess extends ClientCore.GroupView {
-
     /** The verified configurations. Clients ask at each reply, so a shell keeps the chain in a field. */
     default ConfigurationChain configurations() {
         return ConfigurationChain.of(genesis());

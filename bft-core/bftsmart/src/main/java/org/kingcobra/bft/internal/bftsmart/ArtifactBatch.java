@@ -221,7 +221,6 @@ record ArtifactBatch(List<Slice> slices) {
      * replica.
      */
     record Validity(ArtifactBatch.Limits limits, ArtifactPool pool, Predicate<byte[]> admits) {
-
         boolean holdsFor(byte[] value) {
             Optional<ArtifactBatch> batch = ArtifactBatch.parse(value, limits);
             return batch.isPresent() && batch.get().slices().stream().allMatch(this::holdsFor);

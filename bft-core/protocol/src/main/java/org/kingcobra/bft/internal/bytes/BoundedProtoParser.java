@@ -35,6 +35,12 @@ public final class BoundedProtoParser {
         return parseExactly(type, bounded(type, bytes));
     }
 
+    /** As {@link #parse(Message, ByteString)}, for a message that never needs more than this many fields. */
+    public static <M extends Message> M parse(M type, ByteString bytes, int fieldsMax)
+            throws InvalidProtocolBufferException {
+        return parseExactly(type, bounded(type, bytes, fieldsMax));
+    }
+
     /** As {@link #parse(Message, ByteString)}; empty if that throws. */
     public static <M extends Message> Optional<M> tryParse(M type, ByteString bytes) {
         try {
@@ -42,12 +48,6 @@ public final class BoundedProtoParser {
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }
-    }
-
-    /** As {@link #parse(Message, ByteString)}, for a message that never needs more than this many fields. */
-    public static <M extends Message> M parse(M type, ByteString bytes, int fieldsMax)
-            throws InvalidProtocolBufferException {
-        return parseExactly(type, bounded(type, bytes, fieldsMax));
     }
 
     @SuppressWarnings("unchecked") // A message's parser returns messages of its class.

@@ -381,7 +381,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 .map(route -> route.address().toString())
                 .orElse("");
         Optional<Connection> link = Optional.ofNullable(newestLinks.get(replicaId));
-        Optional<LinkReport> report = link.map(linked -> compared.reports().get(replicaId));
+        Optional<LinkReport> report =
+                Optional.ofNullable(compared.reports().get(replicaId)).filter(own -> link.isPresent());
         String silence = transport.problem(replicaId).isEmpty()
                 ? "no answer within " + timeout.toMillis() + " ms"
                 : transport.problem(replicaId);

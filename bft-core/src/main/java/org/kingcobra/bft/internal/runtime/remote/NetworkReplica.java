@@ -393,7 +393,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
     }
 
-    /** A stop holds the lock while it hands the lead over, and a waiting event would hold up the peers' frames meanwhile. */
+    /** A stop holds the lock while it hands the lead over, so an event that waited would hold up the peers' frames. */
     @Override
     public void stepSoon(ObjLongConsumer<Startup> event) {
         bootWork.execute(() -> {

@@ -63,8 +63,8 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     /** The callbacks to the process around the replica. No method may block. */
     interface Owner {
         /**
-         * Queues an event for the start-up, which gets the time of its step in microseconds. The event loop must not wait for
-         * the disk.
+         * Queues an event for the start-up, because the event loop must not wait for the disk. The event gets the time
+         * of its step, in microseconds.
          */
         void stepSoon(ObjLongConsumer<Startup> event);
 

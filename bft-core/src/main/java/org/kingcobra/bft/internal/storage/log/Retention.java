@@ -10,7 +10,6 @@ import org.kingcobra.bft.internal.message.Slot;
  * It is needed either up to a sequence or under a topic, never both.
  */
 record Retention(long sequence, Optional<RecordTopic> topic) {
-
     static Retention of(LogRecord entry) {
         if (entry instanceof LogRecord.Wrote wrote) {
             return until(wrote.write().slot().sequence());

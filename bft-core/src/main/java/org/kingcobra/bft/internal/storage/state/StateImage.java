@@ -56,7 +56,11 @@ public record StateImage(ByteString summary, List<Page> pages) {
         }
     }
 
-    /** @throws MalformedStateException if the summary does not decode */
+    /**
+     * Decodes the summary.
+     *
+     * @throws MalformedStateException if it is malformed
+     */
     public StateSummary readSummary() throws MalformedStateException {
         try {
             return StateSummary.parseFrom(summary);
