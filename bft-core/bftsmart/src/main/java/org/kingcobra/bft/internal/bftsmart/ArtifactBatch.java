@@ -105,13 +105,10 @@ record ArtifactBatch(List<Slice> slices) {
 
     /** The envelopes to execute, in order. */
     List<byte[]> envelopes() {
-        List<byte[]> envelopes = new ArrayList<>(slices.size());
-        for (Slice slice : slices) {
-            if (!slice.isNoOp()) {
-                envelopes.add(slice.envelope());
-            }
-        }
-        return envelopes;
+        return slices.stream()
+                .filter(slice -> !slice.isNoOp())
+                .map(Slice::envelope)
+                .toList();
     }
 
     /**

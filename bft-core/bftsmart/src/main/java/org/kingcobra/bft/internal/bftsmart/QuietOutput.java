@@ -25,12 +25,15 @@ public final class QuietOutput {
     private final Logger logger = Logger.getLogger(ARTIFACT);
     private final @Nullable Level levelBefore = logger.getLevel();
 
-    private QuietOutput() {}
+    private QuietOutput() {
+        System.setOut(out);
+        System.setErr(err);
+        logger.setLevel(Level.OFF);
+    }
 
     public static synchronized void install() {
         if (groups == 0) {
             installed = new QuietOutput();
-            installed.begin();
         }
         groups++;
     }
@@ -41,12 +44,6 @@ public final class QuietOutput {
             installed.end();
             installed = null;
         }
-    }
-
-    private void begin() {
-        System.setOut(out);
-        System.setErr(err);
-        logger.setLevel(Level.OFF);
     }
 
     /** If the application has installed its own stream over ours, that stream stays, and ours lets everything pass. */
