@@ -12,12 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -118,11 +120,17 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
     /** The replicas announce their services before they report their clocks. */
     @Override
     protected void bootstrap() {
-        replicas().stream()
-                .map(replica -> replica.submitAsReplica(replica.inspect(BatchExecutor::announcement)))
-                .toList()
-                .forEach(CompletableFuture::join);
+        replicas().stream().map(EmbeddedGroup::announce).toList().forEach(CompletableFuture::join);
         super.bootstrap();
+    }
+
+    /** The clock's timer runs already, and the group refuses an announcement that a reading has overtaken. */
+    private static CompletableFuture<Reply> announce(RunningReplica replica) {
+        ByteString announcement = replica.inspect(BatchExecutor::announcement);
+        return replica.submitAsReplica(announcement)
+                .thenCompose(reply -> reply.is(CoreStatus.UPGRADE_REFUSED)
+                        ? announce(replica)
+                        : CompletableFuture.completedFuture(reply));
     }
 
     @Override

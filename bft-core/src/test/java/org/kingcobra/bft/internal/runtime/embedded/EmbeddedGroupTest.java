@@ -11,10 +11,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -33,6 +37,9 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.contract.Counter;
 import org.kingcobra.bft.internal.contract.FaultyAnswers;
+import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.runtime.Links;
+import org.kingcobra.bft.internal.util.wire.SignedReply;
 import org.kingcobra.bft.model.Limits;
 
 class EmbeddedGroupTest {
@@ -83,6 +90,68 @@ class EmbeddedGroupTest {
             client.execute(Long.toString(Long.MAX_VALUE));
             assertTrue(client.execute("1").is(CoreStatus.SERVICE_FAILED));
             assertEquals(Long.toString(Long.MAX_VALUE), client.execute("0").text());
+        }
+    }
+
+    /** The group refuses an announcement that a later operation of its replica has overtaken. */
+    @Test
+    void aGroupStartsWithItsServicesAlthoughAClockReadingOvertakesTheirAnnouncement() {
+        AtomicLong seconds = new AtomicLong(); // A clock that jumps is reported in each period.
+        GroupOptions options = GroupOptions.DEFAULT
+                .withClock(() -> Instant.ofEpochSecond(seconds.addAndGet(10)))
+                .withClockPeriod(Duration.ofMillis(1));
+        Mount mount = Mounts.of(1, LateAnnouncements.SERVICE, space -> (command, context) -> Reply.DONE);
+        try (ReplicaGroup group = GroupLauncher.embedded(1, options, LateAnnouncements::new, mount);
+                Client client = group.client(Identities.generate())) {
+            assertEquals(Reply.DONE, untyped(client).execute(1, ByteString.EMPTY));
+        }
+    }
+
+    /**
+     * Holds back the announcements of the launcher and of the replica itself, until a later clock reading is answered.
+     * If none comes, a retransmission ends the wait.
+     */
+    private static final class LateAnnouncements implements Links {
+        private static final String SERVICE = "announced-late";
+
+        private final Links direct;
+        private final Set<ByteString> held = new LinkedHashSet<>();
+        private boolean isReleased;
+
+        LateAnnouncements(Links direct) {
+            this.direct = direct;
+        }
+
+        @Override
+        public void send(int from, int to, Topic topic, ByteString message) {
+            direct.send(from, to, topic, message);
+        }
+
+        @Override
+        public synchronized void request(int to, ByteString envelope) {
+            if (isReleased || !envelope.toStringUtf8().contains(SERVICE)) {
+                direct.request(to, envelope);
+            } else if (!held.add(envelope)) {
+                release();
+            }
+        }
+
+        @Override
+        public void answer(int from, SignedReply reply, Consumer<SignedReply> client) {
+            releaseIfBothAreHeld();
+            client.accept(reply);
+        }
+
+        private synchronized void releaseIfBothAreHeld() {
+            if (held.size() == 2) {
+                release();
+            }
+        }
+
+        private void release() {
+            isReleased = true;
+            held.forEach(envelope -> direct.request(0, envelope));
+            held.clear();
         }
     }
 
