@@ -17,6 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
@@ -43,6 +46,11 @@ public final class MqttBridge implements AutoCloseable {
     /** The longest pause between two connections for results, in retries. */
     private static final int PUBLISHER_PAUSE_MAX = 32;
 
+    /** The first pause of a thread whose messages the broker rejects. It doubles up to about five minutes. */
+    private static final Duration SENDER_PAUSE = Duration.ofSeconds(10);
+
+    private static final int SENDER_DOUBLINGS_MAX = 5;
+
     /**
      * How to connect. With equal ids, readings and results share one connection.
      *
@@ -64,6 +72,7 @@ public final class MqttBridge implements AutoCloseable {
             .build());
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
+    private final ReadWriteLock turns = new ReentrantReadWriteLock(/* fair= */ true);
 
     private volatile Optional<BrokerSession> reader = Optional.empty();
     private volatile Optional<BrokerSession> publisher = Optional.empty();
@@ -105,16 +114,38 @@ public final class MqttBridge implements AutoCloseable {
     private void startPublishing() {
         String topics = channels.size() == 1 ? channels.get(0).routes().output("#") : "kingcobra/#";
         repeat("write and read " + topics, RETRY_PERIOD, this::connectPublisher);
-        repeat(
-                "publish its counts",
-                COUNTS_PERIOD,
-                () -> awaitPublisher()
-                        .publish(channels.stream().map(ChannelBridge::counts).toList()));
         for (ChannelBridge channel : channels) {
-            repeat(
-                    "publish " + channel.routes().channel(),
-                    FEED_PERIOD,
-                    () -> channel.publish(messages -> awaitPublisher().publish(messages)));
+            String name = channel.routes().channel();
+            Sender counts = new Sender();
+            Sender results = new Sender();
+            repeat("publish the counts of " + name, COUNTS_PERIOD, () -> counts.send(List.of(channel.counts())));
+            repeat("publish " + name, FEED_PERIOD, () -> channel.publish(results));
+        }
+    }
+
+    /**
+     * Publishes for one thread. A forbidden message ends the connection, and so fails the messages of all threads. After a failure,
+     * each therefore publishes alone. One that fails alone pauses, so that the others can use the next connection.
+     */
+    private final class Sender implements ChannelBridge.Publisher {
+        private int failures;
+
+        @Override
+        public void send(List<ChannelBridge.Output> messages) throws InterruptedException {
+            if (failures > 1) {
+                TimeUnit.SECONDS.sleep(SENDER_PAUSE.toSeconds() << Math.min(failures - 2, SENDER_DOUBLINGS_MAX));
+            }
+            Lock turn = failures == 0 ? turns.readLock() : turns.writeLock();
+            turn.lockInterruptibly();
+            try {
+                awaitPublisher().publish(messages);
+                failures = 0;
+            } catch (BrokerFailure e) {
+                failures++;
+                throw e;
+            } finally {
+                turn.unlock();
+            }
         }
     }
 

@@ -62,13 +62,21 @@ class BrokerFaultsIT {
         return closer.register(new CuttingBroker(packets, /* forbidsPublishing= */ false));
     }
 
-    /** Each sensor's name is its topic. */
     private MqttBridge bridge(CuttingBroker broker, String channel, String... sensors) throws UsageException {
+        return start(broker, createChannel(channel, sensors));
+    }
+
+    /** Returns the options that bridge the channel. Each sensor's name is its topic. */
+    private Stream<String> createChannel(String channel, String... sensors) {
         group.syncClocks();
         client.call(new CreateChannel(channel, BridgeRig.rules(client, 1, sensors)));
-        String[] options = Stream.concat(
-                        Stream.of("--mqtt=mqtt://127.0.0.1:" + broker.port(), "--mqtt-hold=" + channel + "=1h"),
-                        Stream.of(sensors).map(name -> "--mqtt-sensor=" + channel + "/" + name + "=" + name))
+        return Stream.concat(
+                Stream.of("--mqtt-hold=" + channel + "=1h"),
+                Stream.of(sensors).map(name -> "--mqtt-sensor=" + channel + "/" + name + "=" + name));
+    }
+
+    private MqttBridge start(CuttingBroker broker, Stream<String> channels) throws UsageException {
+        String[] options = Stream.concat(Stream.of("--mqtt=mqtt://127.0.0.1:" + broker.port()), channels)
                 .toArray(String[]::new);
         MqttBridge bridge = CommandLine.populateCommand(new MqttOptions(), options)
                 .check(Map.of())
@@ -143,6 +151,19 @@ class BrokerFaultsIT {
         nextRound();
         await(() -> results().size() == 2);
         assertFalse(log.toString().contains("readings are lost"), log::toString);
+    }
+
+    @Test
+    void aForbiddenChannelDoesNotBlockTheOthers() throws IOException, UsageException {
+        CuttingBroker broker = broker(0);
+        start(broker, Stream.concat(createChannel("attic", "a"), createChannel("hall", "b")))
+                .started()
+                .join();
+        broker.deliver("a", "1");
+        awaitText(log, "let this user write kingcobra/attic/");
+        broker.deliver("b", "2");
+        awaitText(broker.published, "kingcobra/hall/fused");
+        awaitText(broker.published, "\"waiting\":0,\"ACCEPTED\":1}");
     }
 
     @Test

@@ -15,7 +15,10 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Enough of MQTT 3.1.1 for a bridge. It ends a connection after a chosen packet, and refuses the filter "secret". */
+/**
+ * Enough of MQTT 3.1.1 for a bridge. It ends a connection after a chosen packet, and refuses the filter "secret".
+ * It also ends a connection that publishes for the channel "attic".
+ */
 final class CuttingBroker implements Closeable {
     private static final int CONNECT = 1;
     private static final int PUBLISH = 3;
@@ -82,7 +85,7 @@ final class CuttingBroker implements Closeable {
                 subscribers.put(filter, socket);
             }
             case PUBLISH -> {
-                if (forbidsPublishing) {
+                if (forbidsPublishing || new String(body, StandardCharsets.UTF_8).contains("kingcobra/attic/")) {
                     throw new IOException("forbidden");
                 }
                 send(socket, type + 1, body[2 + body[1]], body[3 + body[1]]);
