@@ -52,6 +52,7 @@ public final class Transport implements AutoCloseable {
     static final int REPLICA_FRAME_BYTES_MAX = 16 << 20;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
+    private static final String NO_PEER = " does not belong to another replica of the group";
 
     /** A replica's key and address. */
     public record Route(ClientId key, List<Address> addresses) {
@@ -176,6 +177,11 @@ public final class Transport implements AutoCloseable {
      */
     public String problem(int replicaId) {
         return links.get(replicaId).stream().findFirst().map(PeerLink::problem).orElse("");
+    }
+
+    /** Whether a replica has refused the last connection, because this key is none of its peers. */
+    public boolean isStrangerTo(int replicaId) {
+        return problem(replicaId).endsWith(NO_PEER);
     }
 
     /** The replicas whose key two processes hold. Only the event loop may call this. */
@@ -357,8 +363,7 @@ public final class Transport implements AutoCloseable {
                 .orElse(null);
         return connection.link != null
                 ? Optional.empty()
-                : Optional.of(
-                        "key " + connection.key().abbreviated() + " does not belong to another replica of the group");
+                : Optional.of("key " + connection.key().abbreviated() + NO_PEER);
     }
 
     /** Closes the key's connections as a client, and refuses further ones for a while. A replica's links stay. */

@@ -520,10 +520,27 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         transport.twins().forEach(replica.peerLog()::twin);
         clients.informAll();
         searchIfLost(transport);
+        if (isDropped()) {
+            owner.retired();
+        }
         if (owner.isCleared()) {
             broadcast(FrameKind.CHAIN_HEAD, LinkCodec.encode(replica.monitor().lastHead()));
         }
         return progress();
+    }
+
+    /**
+     * Whether this replica was removed, and a correct voter no longer needs it. One that was down meanwhile gets no checkpoint
+     * at which it could retire. It learns the configurations from the answers that refuse its links.
+     */
+    private boolean isDropped() {
+        ConfigurationChain chain = configurations();
+        Configuration newest = chain.newest();
+        ClientId key = replica.replies().identity().id();
+        return newest.replicaIdOf(key) < 0
+                && chain.lastWith(key).isPresent()
+                && newest.voters().stream().filter(transport::isStrangerTo).count()
+                        >= newest.size().oneCorrect();
     }
 
     private ByteString progress() {

@@ -107,6 +107,25 @@ class NetworkRecoveryIT {
     }
 
     @Test
+    void aReplicaThatWasRemovedWhileItWasDownExitsAfterItsRestart(@TempDir Path folder) throws InterruptedException {
+        try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
+            group.start(0, 1, 2, 3);
+            Client client = group.client(ChronicleGroup.AUTHORITY);
+            group.crash(3);
+            assertEquals(
+                    List.of(0, 1, 2), new GroupAuthority(client).remove(3, true).voters());
+            while (IntStream.range(0, 3)
+                    .anyMatch(peer -> group.server(peer).endpoint.routes().containsKey(3))) {
+                append(client, "towards the next checkpoint");
+            }
+
+            ReplicaServer removed = group.join(3, ChronicleGroup.options(3));
+            await(() -> !removed.status().running());
+            assertEquals(Optional.empty(), removed.awaitStop());
+        }
+    }
+
+    @Test
     void clientsFollowTheGroupToAnotherKeyAndAddressOnceThatAddressWorks(@TempDir Path folder)
             throws InterruptedException {
         try (ChronicleGroup group = new ChronicleGroup(folder, 1)) {
