@@ -120,7 +120,10 @@ public enum CoreStatus implements Status {
      * capacity than would remain for all other clients.
      */
     STORAGE_QUOTA_EXHAUSTED(42),
-    /** The request requires a secondary index that the group is still building after an upgrade. Try again later. */
+    /**
+     * The request requires a secondary index that is incomplete after an upgrade. Try again later. If the group cannot
+     * index an entry, the refusal lasts until that entry or its function is repaired.
+     */
     INDEX_NOT_READY(43),
     /** A map key to be stored, or a prefix used to search an index, exceeds 2 KiB. */
     KEY_TOO_LONG(44),

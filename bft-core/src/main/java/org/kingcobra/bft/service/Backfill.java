@@ -26,9 +26,9 @@ final class Backfill<K, V> {
     /**
      * The position of the pass.
      *
-     * @param reached the version under which the last pass has ended
+     * @param reached the version of the last pass that has left out no entry
      * @param target the version under which the present pass runs
-     * @param next the encoded key at which it continues; empty at the beginning
+     * @param next the encoded key at which it continues; empty at the beginning and at the end
      * @param failedIn the version of the last pass, if that has left out an entry; otherwise 0
      */
     private record Progress(int reached, int target, ByteString next, int failedIn) {}
@@ -54,14 +54,14 @@ final class Backfill<K, V> {
         versions.add(version);
     }
 
-    /** Whether a pass has met each entry that is older than this version. */
+    /** Whether a pass has rewritten each entry that is older than this version. */
     boolean hasReached(int version) {
         return progress.get().reached() >= version || map.size() == 0;
     }
 
     /** Whether an entry may still await its rewrite. */
     boolean hasOldEntries() {
-        return isRunning() || progress.get().failedIn() > 0;
+        return !hasReached(newestChange());
     }
 
     private int version() {
@@ -74,23 +74,36 @@ final class Backfill<K, V> {
     }
 
     /** Only a new version can fix a function, so each one tries the failed entries again. */
-    private int wanted() {
-        return progress.get().failedIn() > 0 ? version() : newestChange();
+    boolean isRunning() {
+        return hasOldEntries() && !hasEndedWithFailures();
     }
 
-    boolean isRunning() {
-        return !hasReached(wanted());
+    private boolean hasEndedWithFailures() {
+        return progress.get().failedIn() == version() && progress.get().next().isEmpty();
+    }
+
+    /** A write replaces or removes this entry. If the pass has left it out, a new pass finds out whether it was the last such entry. */
+    void onReplaced(SortKey key, StoredValue<V> old) {
+        Progress now = progress.get();
+        if (now.failedIn() == version()
+                && old.version() < newestChange()
+                && (now.next().isEmpty() || key.compareTo(SortKey.of(now.next())) < 0)) {
+            progress.set(new Progress(now.reached(), version(), ByteString.EMPTY, 0));
+        }
     }
 
     /** Ends the pass, because no old entry is left. */
     void finish() {
-        if (progress.get().reached() < wanted()) {
+        if (progress.get().reached() < newestChange()) {
             end(0);
         }
     }
 
     private void end(int failedIn) {
-        progress.set(new Progress(version(), version(), ByteString.EMPTY, failedIn == version() ? failedIn : 0));
+        progress.set(
+                failedIn == version()
+                        ? new Progress(progress.get().reached(), version(), ByteString.EMPTY, failedIn)
+                        : new Progress(version(), version(), ByteString.EMPTY, 0));
     }
 
     /** Continues until the budget ends. An entry that fails stays as it is, so that it blocks no other. */

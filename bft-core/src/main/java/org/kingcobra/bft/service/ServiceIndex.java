@@ -46,7 +46,8 @@ import org.kingcobra.bft.schema.RecordCodec;
  * {@link ServiceMap#KEY_BYTES_MAX} bytes are sorted by their hashes.
  *
  * <p>While the group builds the index after an upgrade, requests that read it are refused with
- * {@link CoreStatus#INDEX_NOT_READY}. A handler can check {@link #isReady} first.
+ * {@link CoreStatus#INDEX_NOT_READY}. A handler can check {@link #isReady} first. If the index function or a migration
+ * throws for an entry, the refusal lasts until a command replaces that entry or a later version fixes the function.
  *
  * <p>This class is not thread-safe. A replica runs one handler at a time, so handlers require no locks.
  *
@@ -212,6 +213,11 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         return build != null && !map.backfill().hasReached(build);
     }
 
+    /** Once the backfill has ended, an entry that it has left out blocks the reads of the index, but no write of another entry. */
+    private boolean isFilling() {
+        return isBuilding() && map.backfill().isRunning();
+    }
+
     private RunMap readyPostings() {
         checkState(
                 !isDropped(),
@@ -245,7 +251,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
                         + " compute the key from the value alone",
                 name);
         boolean moves = !after.equals(before);
-        if (!isRewrite && (moves || isBuilding())) {
+        if (!isRewrite && (moves || isFilling())) {
             wanted.filter(IndexKey::isExclusive).ifPresent(indexKey -> requireUnique(indexKey, old));
         }
 
@@ -260,10 +266,10 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     /** An entry may always keep the index key that readers see.  */
     private void requireUnique(IndexKey wanted, @Nullable StoredValue<V> old) {
         boolean isKept = old != null
-                && isBuilding()
+                && isFilling()
                 && Optional.of(wanted).equals(indexKeyOf(map.valueOf(old), state.versionFor(since)));
         if (!isKept
-                && readyPostings()
+                && (isFilling() ? readyPostings() : postings)
                         .entries(KeyBounds.ALL.under(wanted.stored()), /* isReversed= */ false)
                         .hasNext()) {
             throw new RefusedException(requireNonNull(duplicateReason));

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.service;
 
+import static com.google.common.base.Preconditions.checkState;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -242,7 +243,7 @@ class ServiceIndexTest {
     }
 
     @Test
-    void anEntryThatFailsIsLeftOutUntilACommandReplacesIt() {
+    void anEntryThatFailsKeepsANewIndexClosedUntilACommandReplacesIt() {
         upgrade((service, invoices) -> {
             invoices.index("number", String.class, Invoice::number).unique(Refusal.TAKEN);
             byAmount(service.since(2), invoices);
@@ -255,7 +256,46 @@ class ServiceIndexTest {
         settle();
         assertEquals(1, harness.failures().size());
         assertTrue(harness.failures().get(0).during().startsWith("the backfill of invoices at 13"));
+        assertRefused(CoreStatus.INDEX_NOT_READY, new WithAmount(13));
+        call(new Put(MANY + 1, new Invoice("the older unique index still works", 0)));
+        call(new Put(13, new Invoice("n13", 7)));
+        settle();
         assertEquals(List.of(MANY), call(new WithAmount(MANY)));
+        assertEquals(List.of(7L, 13L), call(new WithAmount(7)));
+    }
+
+    /** Version 2 adds an index whose function throws for entry 13, and version 3 fixes that. */
+    private void upgradeToAFailingIndex() {
+        upgrade((service, invoices) -> {
+            var third = service.since(3);
+            var index = service.since(2).index(invoices, "amount", Long.class, invoice -> {
+                checkState(invoice.amount() != 13 || third.isActive());
+                return invoice.amount();
+            });
+            service.since(2)
+                    .query(
+                            WithAmount.class,
+                            query -> index.withKey(query.amount()).keys().toList());
+        });
+        harness.expectingFailures();
+    }
+
+    @Test
+    void anIndexWhoseFunctionThrowsAnswersNothingUntilALaterVersionFixesIt() {
+        upgradeToAFailingIndex();
+        settle();
+        assertRefused(CoreStatus.INDEX_NOT_READY, new WithAmount(13));
+        assertEquals(1, harness.failures().size());
+        harness.switchTo(1, 3);
+        settle();
+        assertEquals(List.of(13L), call(new WithAmount(13)));
+    }
+
+    @Test
+    void anEntryThatIsRepairedDuringTheBackfillDoesNotKeepTheIndexClosed() {
+        upgradeToAFailingIndex();
+        readClockOnce();
+        assertEquals(1, harness.failures().size());
         call(new Put(13, new Invoice("n13", 7)));
         settle();
         assertEquals(List.of(7L, 13L), call(new WithAmount(7)));

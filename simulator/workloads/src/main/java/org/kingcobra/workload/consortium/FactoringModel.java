@@ -328,7 +328,7 @@ final class FactoringModel {
     }
 
     boolean isBackfilling(int version) {
-        return books.values().stream().anyMatch(book -> !book.hasReached(version));
+        return books.values().stream().anyMatch(book -> book.isBackfilling(version));
     }
 
     /** On a recovery: continue ids from its time, so that none from a dropped batch is given out again. */

@@ -3,6 +3,7 @@ package org.kingcobra.workload.consortium;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -34,8 +35,17 @@ final class ModelIndexedMap {
     /** @param version the one that has written it. Only the indexes of that version have it */
     private record Entry(Invoice invoice, int version) {}
 
-    /** The place at which the backfill towards a version continues. */
-    private record Pass(int target, InvoiceId next) {}
+    /**
+     * The place at which the backfill towards a version continues.
+     *
+     * @param next empty once the pass has ended
+     * @param failed the entries that it has left out
+     */
+    private record Pass(int target, Optional<InvoiceId> next, List<InvoiceId> failed) {
+        static Pass towards(int version) {
+            return new Pass(version, Optional.of(LOWEST), List.of());
+        }
+    }
 
     private final Book book;
     private final ModelJournal journal;
@@ -49,7 +59,7 @@ final class ModelIndexedMap {
         this.journal = journal;
         this.storage = storage;
         this.reached = journal.cell(book.since);
-        this.pass = journal.cell(new Pass(1, LOWEST));
+        this.pass = journal.cell(Pass.towards(1));
     }
 
     List<InvoiceId> ids() {
@@ -67,8 +77,12 @@ final class ModelIndexedMap {
         });
     }
 
-    boolean hasReached(int version) {
+    private boolean hasReached(int version) {
         return reached.get() >= version || entries.isEmpty();
+    }
+
+    boolean isBackfilling(int version) {
+        return !hasReached(version) && passTo(version).next().isPresent();
     }
 
     boolean isByDebtReady(int version) {
@@ -105,6 +119,7 @@ final class ModelIndexedMap {
         if (entries.isEmpty()) {
             reached.set(Math.max(reached.get(), version));
         }
+        restartIfRepaired(id);
         storage.resize(List.of(book, id), chargeFor(id, invoice, version));
         journal.put(entries, id, new Entry(CODEC.readBack(CODEC.encode(invoice, version)), version));
     }
@@ -125,8 +140,15 @@ final class ModelIndexedMap {
     }
 
     void remove(InvoiceId id) {
+        restartIfRepaired(id);
         storage.free(List.of(book, id));
         journal.remove(entries, id);
+    }
+
+    private void restartIfRepaired(InvoiceId id) {
+        if (pass.get().failed().contains(id)) {
+            pass.set(Pass.towards(pass.get().target()));
+        }
     }
 
     List<InvoiceId> select(Selection selection, ModelCall call) {
@@ -162,36 +184,36 @@ final class ModelIndexedMap {
     }
 
     private Pass passTo(int version) {
-        return pass.get().target() == version ? pass.get() : new Pass(version, LOWEST);
+        return pass.get().target() == version ? pass.get() : Pass.towards(version);
     }
 
     /** Rewrites old entries up to a costly one, and passes over those that fail. Returns whether work is left for the next book. */
     boolean backfill(int version) {
-        if (hasReached(version)) {
+        if (!isBackfilling(version)) {
             return true;
         }
 
         boolean hasWork = true;
-        for (InvoiceId id : List.copyOf(entries.tailMap(passTo(version).next()).keySet())) {
+        Pass start = passTo(version);
+        List<InvoiceId> failed = new ArrayList<>(start.failed());
+        for (InvoiceId id : List.copyOf(entries.tailMap(start.next().orElseThrow()).keySet())) {
             if (!hasWork) {
-                pass.set(new Pass(version, id));
+                pass.set(new Pass(version, Optional.of(id), failed));
                 return false;
             } else if (requireNonNull(entries.get(id)).version() < version) {
-                hasWork = !rewrite(id, version);
+                try {
+                    Invoice migrated = get(id, version).orElseThrow();
+                    store(id, migrated, version);
+                    hasWork = !migrated.isCostly();
+                } catch (FactoringApi.PlannedFailure e) {
+                    failed.add(id);
+                }
             }
         }
-        reached.set(version);
-        return hasWork;
-    }
-
-    /** Returns whether the entry has used up the work of this clock reading. */
-    private boolean rewrite(InvoiceId id, int version) {
-        try {
-            Invoice migrated = get(id, version).orElseThrow();
-            store(id, migrated, version);
-            return migrated.isCostly();
-        } catch (FactoringApi.PlannedFailure e) {
-            return false;
+        pass.set(new Pass(version, Optional.empty(), failed));
+        if (failed.isEmpty()) {
+            reached.set(version);
         }
+        return hasWork;
     }
 }

@@ -52,7 +52,7 @@ public enum CoreReason implements Reason {
     TOPIC_TOO_LONG("expected an event whose name and subject take at most {0} bytes: use a shorter subject"),
     RETAINED_EVENTS_FULL(
             "this party has published its share of the retained events: wait for the next period, or retain more in a new version"),
-    INDEX_BUILDING("the group is still building the index {0}: try again later"),
+    INDEX_BUILDING("the index {0} is incomplete: try again later, or repair the entries that the replicas log"),
     MAP_KEY_TOO_LONG("a key of {0} takes {1} bytes, and the limit is {2}: use a shorter one, or its digest"),
     PARTY_STORAGE_FULL("storage quota exceeded: this party would hold {0} bytes, with {1} left free"),
     CLIENT_STORAGE_FULL("storage quota exceeded: this client would hold {0} bytes, with {1} left free"),
