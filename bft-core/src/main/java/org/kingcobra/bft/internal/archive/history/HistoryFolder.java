@@ -45,7 +45,7 @@ record HistoryFolder(Path path, Digest historyId) {
         }
     }
 
-    private static String name(Path file) {
+    static String name(Path file) {
         return String.valueOf(file.getFileName());
     }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -33,7 +34,10 @@ final class HistoryRetention {
     private final long ageMicrosMax;
     private final long bytesMax;
     private final long fileBytesMax;
-    private final TreeMap<Path, KeptFile> files = new TreeMap<>();
+
+    /** Oldest first: the files of lost groups, and then this group's. */
+    private final TreeMap<Path, KeptFile> files;
+
     private volatile long firstBatch;
     private long markedBatch;
     private long bytes;
@@ -41,6 +45,9 @@ final class HistoryRetention {
 
     HistoryRetention(HistoryFolder folder, ReplicaOptions options, int pageBytes) throws IOException {
         this.folder = folder;
+        files = new TreeMap<>(Comparator.comparing((Path file) -> file.startsWith(folder.path()))
+                .thenComparing(HistoryFolder::name)
+                .thenComparing(Comparator.naturalOrder()));
         ageMicrosMax =
                 options.historyMaxAge().map(TimeUnit.MICROSECONDS::convert).orElse(Long.MAX_VALUE);
         bytesMax = options.historyMaxBytes().orElse(Long.MAX_VALUE);
@@ -69,14 +76,23 @@ final class HistoryRetention {
 
     /** On a file that was closed, fetched or compacted. */
     void add(Path file, BatchRange range) {
+        keep(file, range.end().sequence());
+        range.checkpoint()
+                .ifPresent(last -> onCheckpoint(last.getCertificate().getSlot().getSequence()));
+    }
+
+    /** Counts a history from before a recovery. It holds no batch of this group, so any checkpoint lets its files expire. */
+    void addLost(HistoryFolder lost) throws IOException {
+        lost.files().forEach(file -> keep(file, 0));
+    }
+
+    private void keep(Path file, long lastBatch) {
         KeptFile kept = new KeptFile(
-                range.end().sequence(),
+                lastBatch,
                 file.toFile().length(),
                 TimeUnit.MILLISECONDS.toMicros(file.toFile().lastModified()));
         KeptFile replaced = files.put(file, kept);
         bytes += kept.bytes() - (replaced == null ? 0 : replaced.bytes());
-        range.checkpoint()
-                .ifPresent(last -> onCheckpoint(last.getCertificate().getSlot().getSequence()));
     }
 
     void onCheckpoint(long sequence) {

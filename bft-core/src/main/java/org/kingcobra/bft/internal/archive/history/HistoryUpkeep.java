@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.archive.history;
 
 import com.google.common.base.Ticker;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
@@ -125,6 +126,11 @@ public final class HistoryUpkeep implements AutoCloseable {
         Files.createDirectories(folder.path());
         HistoryFolder.sync(parent);
         retention = new HistoryRetention(folder, host.options(), group.rules().pageBytes());
+        for (GroupConfig lost : Iterables.skip(CertifiedHistory.lineage(group), 1)) {
+            for (HistoryFolder history : HistoryFolder.allIn(parent, lost.genesis().groupId())) {
+                retention.addLost(history);
+            }
+        }
         writer = new HistoryWriter(folder, host, retention, file -> writerSyncMicros = timeSync(file));
         lock = FolderLock.take(folder.path(), "lock");
     }

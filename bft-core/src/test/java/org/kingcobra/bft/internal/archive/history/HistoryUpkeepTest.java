@@ -15,12 +15,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.internal.util.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Usage;
 
 /** History folders under failed writes and retention. The group orders five batches a day, and then takes a checkpoint. */
@@ -116,6 +119,33 @@ class HistoryUpkeepTest {
         pruned.turn();
 
         pruned.assertProves(16, 30);
+    }
+
+    @Test
+    void theFilesFromBeforeARecoveryExpireToo() throws Exception {
+        GroupConfig successor = MadeHistory.successor();
+        Digest lostId = successor.succession().orElseThrow().predecessor().genesis().groupId();
+        Machine only = start(TWO_DAYS, 1, 0);
+        Path expired = fileOf(lostId, only.parent, 1, 9_997);
+        Path recent = fileOf(lostId, only.parent, 2, 9_999);
+        Path foreign = fileOf(Digest.ZERO, only.parent, 1, 9_997);
+
+        only.upkeep.close();
+        only.upkeep = new HistoryUpkeep(only.parent, successor, MadeHistory.ID, only, only);
+        assertTrue(only.execute(only.upkeep.writer(), 1, 5));
+        only.turn();
+
+        assertEquals(
+                List.of(recent, foreign),
+                Stream.of(expired, recent, foreign).filter(Files::exists).toList());
+    }
+
+    private static Path fileOf(Digest group, Path parent, long batch, long day) throws IOException {
+        HistoryFolder folder = HistoryFolder.in(parent, group, group);
+        Files.createDirectories(folder.path());
+        Path file = Files.createFile(folder.newFile(new ChainPoint(batch - 1, group)));
+        HistoryFolder.date(file, day * DAY_MICROS);
+        return file;
     }
 
     @Test

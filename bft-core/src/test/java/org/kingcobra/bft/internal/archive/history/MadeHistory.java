@@ -5,12 +5,14 @@ import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
@@ -26,6 +28,7 @@ import org.kingcobra.bft.internal.util.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Address;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -64,6 +67,30 @@ final class MadeHistory {
                 ImmutableSortedMap.of(0, new Address("localhost", 1)),
                 new TreeMap<>(),
                 Path.of(""));
+    }
+
+    /** A group that was recovered from another one. */
+    static GroupConfig successor() {
+        Identity authority = Identities.wellKnown("authority");
+        Genesis lost = new Genesis(BOOTSTRAPPED.genesis().nonce(), keys(RETIRED), Optional.of(authority.id()));
+        Succession from =
+                new Succession(configOf(lost, Optional.empty()), 2, Digest.ZERO, Digest.ZERO, 0, new TreeMap<>());
+        Genesis next = new Genesis(lost.nonce(), keys(CURRENT))
+                .withCharter(new Charter(new TreeMap<>(), List.of(), new TreeMap<>(), Optional.of(from.origin())));
+        ByteString consent = authority.sign(Succession.statement(next.groupId()));
+        return configOf(next, Optional.of(from.with(Map.of(authority.id(), consent))));
+    }
+
+    private static GroupConfig configOf(Genesis genesis, Optional<Succession> from) {
+        return new GroupConfig(
+                genesis,
+                ConfigurationChain.of(genesis),
+                BOOTSTRAPPED.rules(),
+                BOOTSTRAPPED.addresses(),
+                new TreeMap<>(),
+                Path.of(""),
+                Optional.of(genesis.groupId()),
+                from);
     }
 
     private static ConfigurationChain.ChainLink replacement() {
