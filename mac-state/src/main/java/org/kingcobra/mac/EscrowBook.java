@@ -260,7 +260,7 @@ final class EscrowBook {
     private static void requireClient(
             EscrowId id, Escrow escrow, ClientId entitled, LedgerStatus otherwise, Invocation call) {
         call.require(id.issuer() == Ledger.TAG, LedgerStatus.HELD_BY_A_SERVICE);
-        call.require(entitled.equals(call.client()), otherwise);
+        call.require(call.clientOf(entitled).equals(call.client()), otherwise);
         call.require(!isReservation(id, escrow), LedgerStatus.RESERVED_FOR_SLIPS);
     }
 

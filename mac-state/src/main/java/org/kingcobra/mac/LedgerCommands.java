@@ -74,7 +74,8 @@ public final class LedgerCommands {
      * Transfers named coins, all or none, and answers with one payment for each receiver. To retry it after a crash,
      * store the command and send it under a request id.
      *
-     * @param spends 1 to {@value Ledger#COINS_MAX} of the client's coins, each with its receiver
+     * @param spends 1 to {@value Ledger#COINS_MAX} of the client's coins, each with its receiver. A party may instead
+     *     name the coins that one of its later keys had received before the renewal
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record Transfer(List<Spend> spends) implements Command<List<Payment>> {}

@@ -76,7 +76,7 @@ public final class LedgerService implements StakeRegistry {
         ReceiptBook receipts = new ReceiptBook(service);
         defineSignedTerms(service, receipts);
         defineQueries(service);
-        // Nobody can act as a later key of a client, so what that key holds would be lost.
+        // A client cannot read the account of its later key, so it could not find what that key holds.
         service.on(
                 ReplaceKey.class,
                 (replace, call) -> call.require(

@@ -74,7 +74,8 @@ public final class MacTransaction {
      */
     public MacTransaction handOver(GoodsReceipt receipt, ClientId receiver) {
         checkNotProposed();
-        checkArgument(receipt.holder().equals(owner.id()), "expected %s as the holder of %s", owner.id(), receipt);
+        boolean isHeld = List.of(owner.id(), owner.client().key()).contains(receipt.holder());
+        checkArgument(isHeld, "expected %s as the holder of %s", owner.id(), receipt);
         deliveries.add(new Delivery(receipt.goods(), receiver, Optional.of(receipt.id()), receipt.hop()));
         return this;
     }

@@ -79,10 +79,15 @@ final class PaymentCommands {
                         .payment();
     }
 
+    /** A key may have been paid before it became a party's new key. That party can transfer the coins of that account. */
     List<Payment> transfer(Transfer transfer, Invocation call) {
         CoinBook.requireFewAndDistinct(Lists.transform(transfer.spends(), Spend::coin));
         transfer.spends().forEach(spend -> coins.admitPayee(spend.receiver(), call));
-        return coins.post(call, posting -> posting.transfer(kindOf(call), call.client(), transfer.spends()));
+        ClientId payer = coins.find(transfer.spends().get(0).coin())
+                .map(CoinBook.Holding::holder)
+                .filter(holder -> call.clientOf(holder).equals(call.client()))
+                .orElse(call.client());
+        return coins.post(call, posting -> posting.transfer(kindOf(call), payer, transfer.spends()));
     }
 
     long payCoins(Money.PayCoins pay, Invocation call) {

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
+import static org.kingcobra.mac.Cast.ALICE;
+import static org.kingcobra.mac.Cast.BOB;
+import static org.kingcobra.mac.Cast.CAROL;
+import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.spend;
 import static org.kingcobra.mac.Cast.transfer;
 
@@ -12,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +33,7 @@ import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
@@ -36,6 +42,8 @@ import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 
 /** Coins survive a change of keys, and no rival or service takes them. */
 class MoneyOfPartiesTest {
@@ -206,6 +214,58 @@ class MoneyOfPartiesTest {
                 .orThrow()
                 .payTo(CLERK.id(), key);
         assertTrue(owned.client(CLERK).call(new Redeem(slip)).isPaid());
+    }
+
+    private static void renewBob(Cast cast, Identity old, Identity key) {
+        Authority next = Authority.ofParties(Map.of("mint", MINT.id(), "alice", ALICE.id(), "bob", key.id()), 2);
+        Client bob = cast.harness.client(old);
+        Consumer<Client> approval =
+                party -> new GroupAuthority(party).transferTo(next, GroupAuthority.proveKey(bob.groupId(), key));
+        assertThrows(MoreApprovalsNeededException.class, () -> approval.accept(bob));
+        approval.accept(cast.harness.client(ALICE));
+    }
+
+    @Test
+    void onlyAPartySpendsWhatItsLaterKeyHadReceivedBefore() {
+        Cast cast = Cast.ofPartiesServingAll(Cast.CONFIGURATION);
+        cast.fund(CAROL, 30);
+        EscrowId owed =
+                cast.done(CAROL, new OpenEscrow(ALICE.id(), 5, Trades.DEADLINE)).escrow();
+        Identity third = ServiceHarness.identity("third key");
+        renewBob(cast, BOB, CAROL);
+        renewBob(cast, CAROL, third);
+        new GroupAuthority(cast.harness.client(third)).permit(CLERK);
+        Coin coin = cast.call(third, new HoldingsOf(CAROL.id())).get(0);
+
+        cast.refused(LedgerStatus.NOT_THE_OWNER, ALICE, transfer(coin.to(ALICE.id())));
+        cast.refused(LedgerStatus.NOT_THE_OWNER, CLERK, transfer(coin.to(CLERK.id())));
+        cast.refused(CoreStatus.CLIENT_NOT_PERMITTED, CAROL, transfer(coin.to(ALICE.id())));
+        cast.refused(LedgerStatus.NOT_THE_PAYER, CLERK, new Money.Release(owed));
+        cast.done(third, transfer(coin.to(BOB.id())));
+        cast.done(third, new Money.Release(owed));
+        cast.assertBalances(5, 25, 0);
+    }
+
+    @Test
+    void onlyAPartyHandsOverAGoodsReceiptOfItsLaterKey() {
+        Cast cast = Cast.ofPartiesServingAll(Cast.CONFIGURATION);
+        Digest id = cast.harness.client(BOB).groupId();
+        JointTransaction gift = JointTransaction.of(id, List.of(Trades.issuing(Trades.TEA, CAROL, "", 1)));
+        cast.done(ALICE, new Commit(gift.signUnchecked(ALICE)));
+        renewBob(cast, BOB, CAROL);
+        GoodsReceipt tea = cast.call(CAROL, new ReceiptsOf(CAROL.id(), Digest.ZERO))
+                .receipts()
+                .get(0);
+
+        JointTransaction theft = JointTransaction.of(
+                id, List.of(Trades.handing(new GoodsReceipt(tea.id(), tea.goods(), MINT.id(), 0), MINT)));
+        cast.refused(LedgerStatus.NOT_AS_DESCRIBED, MINT, new Commit(theft.signUnchecked(MINT)));
+        MacClient bob = new MacClient(cast.harness.client(CAROL));
+        MacTransaction own = bob.transaction().handOver(tea, BOB.id());
+        cast.done(CAROL, new Commit(own.sign(own.propose("", Trades.DEADLINE), CAROL)));
+        assertEquals(
+                List.of(new GoodsReceipt(tea.id(), Trades.TEA, BOB.id(), 1)),
+                bob.receipts().join().orThrow());
     }
 
     @Test
