@@ -99,6 +99,18 @@ class TradeDeadlinesTest {
     }
 
     @Test
+    void afterAnOutageTheSellerHasTheRestOfItsTimeToContest() {
+        long number = buyer.dispute(buyer.buy(seller, GOOD));
+        outage();
+        court.pass(CourtFixture.RESPONSE.minusSeconds(1));
+
+        seller.client.call(new Contest(number));
+
+        court.run();
+        assertEquals(Verdict.Outcome.REJECTED, court.outcome(number));
+    }
+
+    @Test
     void afterAnOutageTheBuyerHasItsGoodsAndTheRestOfItsWindow() {
         RequestId junk = buyer.buy(seller, POOR);
         outage();
