@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,8 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
@@ -30,6 +38,8 @@ import org.kingcobra.bft.model.MalformedStateException;
 class StoredGroupTest {
     private static final Identity REPLICA = Identities.wellKnown("replica");
     private static final Identity FORGER = Identities.wellKnown("forger");
+    private static final Identity SUCCESSOR = Identities.wellKnown("successor");
+    private static final Identity OWNER = Identities.wellKnown("owner");
     private static final GroupRecord GROUP = groupOf(REPLICA);
     private static final Digest HISTORY = GROUP.genesis().groupId();
 
@@ -60,13 +70,94 @@ class StoredGroupTest {
 
     @Test
     void aRetiredKeyCannotOutbidTheChainOfAnotherBackup() throws Exception {
-        GroupRecord real = handedTo(Identities.wellKnown("successor"));
+        GroupRecord real = handedTo(SUCCESSOR);
         Path honest = backup("honest", real, REPLICA, 3);
         Path forged = backup("forged", handedTo(FORGER), FORGER, 0);
 
         assertEquals(3, recovered(Optional.of(real), forged, honest));
         assertEquals(3, recovered(Optional.of(GROUP), backup("older", GROUP, REPLICA, 1), honest));
         assertRefused(Optional.of(GROUP), forged, honest);
+    }
+
+    @Test
+    void aRetiredKeyCannotForkABatchOfItsSuccessor() throws Exception {
+        var genesis = new Genesis(Identities.nonce(), List.of(REPLICA.id()), Optional.of(OWNER.id()));
+        var group = new GroupRecord(genesis, GROUP.rules());
+        Path honest = folder.resolve("honest");
+        long last;
+        try (var out = new BackupFile.Writer(honest, group, HISTORY, List.of())) {
+            var log = new DecisionLog(group, out);
+            log.order(
+                    OWNER,
+                    AuthorityCommands.addSuccessor(1, 0, SUCCESSOR.id(), "").in(0));
+            log.endorse();
+            log.order(SUCCESSOR, CoreCommands.rejoin(Identities.nonce()));
+            log.endorse();
+            last = log.order(SUCCESSOR, CoreCommands.clockReading(1));
+            assertEquals(List.of(1), log.executor.configuration().voters());
+            out.finish();
+        }
+        Path forged = folder.resolve("forged");
+        try (var out = new BackupFile.Writer(forged, group, HISTORY, List.of())) {
+            out.decision(decided(Membership.first(group.chain(), Ed25519.fastest()), REPLICA, last, Batch.EMPTY));
+            out.finish();
+        }
+
+        assertEquals(last, recovered(Optional.of(group), forged, honest));
+        assertEquals(last, recovered(Optional.of(group), honest, forged));
+    }
+
+    /** Executes the batches of a group with one voter, and writes their decisions to a backup. */
+    private static final class DecisionLog {
+        private final BatchExecutor executor;
+        private final Digest groupId;
+        private final BackupFile.Writer out;
+
+        DecisionLog(GroupRecord group, BackupFile.Writer out) {
+            this.groupId = group.genesis().groupId();
+            this.executor = StoredGroup.newExecutor(
+                    group, HISTORY, new EnvelopeCheck(groupId, Ed25519.fastest()), List.of(Chronicle.MOUNT));
+            this.out = out;
+        }
+
+        /** Returns the sequence number of the command's batch. */
+        long order(Identity sender, ByteString command) throws IOException {
+            long next = executor.sequence() + 1;
+            var operation = new RequestedOperation(CoreCommands.TAG, command);
+            decide(Batch.of(List.of(new EnvelopeSigner(groupId, sender).sign(next, next, List.of(operation)))));
+            return next;
+        }
+
+        /** Activates the proposed configuration. */
+        void endorse() throws IOException {
+            idle();
+            Configuration next = executor.toEndorse(REPLICA.id()).orElseThrow();
+            Digest statement = executor.configurations().statement(next);
+            order(REPLICA, CoreCommands.endorse(REPLICA.sign(statement)));
+            idle();
+        }
+
+        private void idle() throws IOException {
+            for (int i = 0; i < GROUP.rules().window(); i++) {
+                decide(Batch.EMPTY);
+            }
+        }
+
+        private void decide(Batch batch) throws IOException {
+            long next = executor.sequence() + 1;
+            Membership voters = Membership.first(executor.configurations(), Ed25519.fastest())
+                    .numbered(executor.membership().id());
+            out.decision(decided(voters, voters.isVoter(0) ? REPLICA : SUCCESSOR, next, batch));
+            executor.apply(new DecidedBatch(next, batch.envelopes(), batch.digests()));
+        }
+    }
+
+    /** The decision of a group with one voter. */
+    private static Message.Decided decided(Membership voters, Identity key, long sequence, Batch batch) {
+        Membership signers = voters.inHistory(HISTORY);
+        var vote =
+                signers.sign(signers.voters().get(0), key, SignedKind.ACCEPT, signers.slot(0, sequence), batch.digest());
+        return new Message.Decided(Certificate.of(List.of(vote)), batch);
     }
 
     private static GroupRecord groupOf(Identity replica) {
@@ -83,11 +174,10 @@ class StoredGroupTest {
 
     /** A backup of empty batches, which the key has signed in the first configuration. */
     private Path backup(String name, GroupRecord group, Identity key, int batches) throws IOException {
-        Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(HISTORY);
+        Membership signers = Membership.first(group.chain(), Ed25519.fastest());
         try (var out = new BackupFile.Writer(folder.resolve(name), group, HISTORY, List.of())) {
             for (long batch = 1; batch <= batches; batch++) {
-                var vote = signers.sign(0, key, SignedKind.ACCEPT, signers.slot(0, batch), Batch.EMPTY.digest());
-                out.decision(new Message.Decided(Certificate.of(List.of(vote)), Batch.EMPTY));
+                out.decision(decided(signers, key, batch, Batch.EMPTY));
             }
             out.finish();
         }
