@@ -94,6 +94,11 @@ class DriftTest {
     }
 
     @Test
+    void aGroupBelowTheRestIsNotNamedEither() {
+        assertEquals(Set.of(15), named(16, 100, (round, sensor) -> sensor < 5 ? -200 : sensor == 15 ? 200 : 0));
+    }
+
+    @Test
     void aWeakInverterIsNamedAlthoughAllReadZeroAtNight() {
         assertEquals(Set.of(3), named(22, 960, (round, sensor) -> {
             double sun = Math.max(0, Math.sin(2 * Math.PI * round / 96));
