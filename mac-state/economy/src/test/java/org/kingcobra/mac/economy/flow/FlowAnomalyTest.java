@@ -66,6 +66,15 @@ class FlowAnomalyTest {
         assertEquals(Set.of(2, 3), Set.copyOf(Lists.transform(anomalies(), FlowAnomaly::party)));
     }
 
+    @Test
+    void aSmallPartyOnARingThroughTwoLargeMembersIsNotNamed() {
+        trade(3_000, () -> random.nextInt(300));
+        plant(List.of(1, 2, 3), 100_000);
+        builder.add(300, 1, 100_000_000);
+        builder.add(300, 2, 100_000_000);
+        assertEquals(List.of(), anomalies());
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 6})
     void ringsOfShellAccountsDoNotMaskEachOther(int size) {
