@@ -196,7 +196,8 @@ final class ModelIndexedMap {
         boolean hasWork = true;
         Pass start = passTo(version);
         List<InvoiceId> failed = new ArrayList<>(start.failed());
-        for (InvoiceId id : List.copyOf(entries.tailMap(start.next().orElseThrow()).keySet())) {
+        for (InvoiceId id :
+                List.copyOf(entries.tailMap(start.next().orElseThrow()).keySet())) {
             if (!hasWork) {
                 pass.set(new Pass(version, Optional.of(id), failed));
                 return false;

@@ -127,7 +127,8 @@ public final class HistoryUpkeep implements AutoCloseable {
         HistoryFolder.sync(parent);
         retention = new HistoryRetention(folder, host.options(), group.rules().pageBytes());
         for (GroupConfig lost : Iterables.skip(CertifiedHistory.lineage(group), 1)) {
-            for (HistoryFolder history : HistoryFolder.allIn(parent, lost.genesis().groupId())) {
+            for (HistoryFolder history :
+                    HistoryFolder.allIn(parent, lost.genesis().groupId())) {
                 retention.addLost(history);
             }
         }

@@ -155,8 +155,8 @@ class StoredGroupTest {
     /** The decision of a group with one voter. */
     private static Message.Decided decided(Membership voters, Identity key, long sequence, Batch batch) {
         Membership signers = voters.inHistory(HISTORY);
-        var vote =
-                signers.sign(signers.voters().get(0), key, SignedKind.ACCEPT, signers.slot(0, sequence), batch.digest());
+        var vote = signers.sign(
+                signers.voters().get(0), key, SignedKind.ACCEPT, signers.slot(0, sequence), batch.digest());
         return new Message.Decided(Certificate.of(List.of(vote)), batch);
     }
 

@@ -124,7 +124,8 @@ class HistoryUpkeepTest {
     @Test
     void theFilesFromBeforeARecoveryExpireToo() throws Exception {
         GroupConfig successor = MadeHistory.successor();
-        Digest lostId = successor.succession().orElseThrow().predecessor().genesis().groupId();
+        Digest lostId =
+                successor.succession().orElseThrow().predecessor().genesis().groupId();
         Machine only = start(TWO_DAYS, 1, 0);
         Path expired = fileOf(lostId, only.parent, 1, 9_997);
         Path recent = fileOf(lostId, only.parent, 2, 9_999);
