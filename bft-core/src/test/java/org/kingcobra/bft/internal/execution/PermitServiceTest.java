@@ -254,6 +254,17 @@ class PermitServiceTest {
     }
 
     @Test
+    void aDropBeginsWithTheBatchThatItNames() {
+        appoint("desk", Role.REGISTRAR);
+        call("desk", consent("back door", "acme"));
+        long theft = group.sequence();
+        as("acme").revoke(id("desk"));
+
+        assertEquals(0, as("acme").dropPermitsSince(theft + 1));
+        assertEquals(1, as("acme").dropPermitsSince(theft));
+    }
+
+    @Test
     void aClientMovesToAnotherPartyOnlyAfterItsOwnHasLeft() {
         call("cedar", consent("cat", "cedar"));
         call("cedar", new RevokeClient(call("cedar", consent("stolen", "cedar"))));
