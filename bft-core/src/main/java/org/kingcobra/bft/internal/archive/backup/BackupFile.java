@@ -237,7 +237,9 @@ public final class BackupFile {
 
     private static Stream<StoredHistory.Decision> decision(FilePage entry) {
         Supplier<Message.Decided> again = () -> decided(entry.bytes()).orElseThrow();
-        return decided(entry.bytes()).stream().map(found -> new StoredHistory.Decision(found.certificate(), again));
+        return decided(entry.bytes()).stream()
+                .map(found -> new StoredHistory.Decision(
+                        found.certificate(), found.batch().digest(), again));
     }
 
     /** The payload of the first entry of a kind; empty if there is none. */

@@ -98,8 +98,7 @@ final class DecisionReplay {
                     if (known != null && differs) {
                         throw StoredGroup.fork(known.source(), source.source(), signed.sequence());
                     }
-                    found.put(
-                            signed.sequence(), new Decision(source.source(), membership, signed.digest(), each.read()));
+                    found.put(signed.sequence(), new Decision(source.source(), membership, each.batch(), each.read()));
                 }
             }
         }

@@ -46,8 +46,8 @@ record StoredHistory(
         List<HeadProto> heads,
         long decided,
         long voted) {
-    /** A claimed decision. The batch that its certificate names is read on demand. */
-    record Decision(Certificate certificate, Supplier<Message.Decided> read) {}
+    /** A claimed decision, and its batch's digest. The certificate may keep the whole batch in the heap. */
+    record Decision(Certificate certificate, Digest batch, Supplier<Message.Decided> read) {}
 
     static long configurationOf(Certificate signed) {
         return Membership.configurationOf(signed.slot().membership());
@@ -132,7 +132,8 @@ record StoredHistory(
         });
         List<Decision> decisions = new ArrayList<>();
         certificates.forEach(signed -> Optional.ofNullable(batches.get(signed.digest()))
-                .ifPresent(batch -> decisions.add(new Decision(signed, () -> new Message.Decided(signed, batch)))));
+                .ifPresent(batch ->
+                        decisions.add(new Decision(signed, batch.digest(), () -> new Message.Decided(signed, batch)))));
         return decisions;
     }
 }

@@ -5,10 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
@@ -26,13 +31,17 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
+import org.kingcobra.testing.ChildJvm;
+import org.kingcobra.testing.Programs;
 
 /** A backup's record of its group is unsigned, so the order of the sources must not decide whose record counts. */
 class StoredGroupTest {
@@ -42,6 +51,8 @@ class StoredGroupTest {
     private static final Identity OWNER = Identities.wellKnown("owner");
     private static final GroupRecord GROUP = groupOf(REPLICA);
     private static final Digest HISTORY = GROUP.genesis().groupId();
+    private static final int LARGE_BATCHES = 128;
+    private static final int DECISION_KIND = 2;
 
     private final Path folder;
 
@@ -105,6 +116,43 @@ class StoredGroupTest {
 
         assertEquals(last, recovered(Optional.of(group), forged, honest));
         assertEquals(last, recovered(Optional.of(group), honest, forged));
+    }
+
+    /** A replica omits a decision's digest. A forger can write it, and it is then parsed as a slice of the entry. */
+    @Test
+    @Tag("full")
+    void trueBatchesThatAForgerHasEncodedAnewDoNotStayInTheHeap() throws Exception {
+        Path forged = folder.resolve("forged");
+        Membership signers = Membership.first(GROUP.chain(), Ed25519.fastest());
+        Batch batch = Batch.of(List.of(ByteString.copyFrom(new byte[1 << 19])));
+        byte[] empty = Files.readAllBytes(backup("empty", GROUP, REPLICA, 0));
+        MessageDigest sha256 = Digest.newSha256();
+        try (var out = new DataOutputStream(new DigestOutputStream(Files.newOutputStream(forged), sha256))) {
+            out.write(empty, 0, empty.length - Digest.BYTES);
+            for (long sequence = 1; sequence <= LARGE_BATCHES; sequence++) {
+                var entry = OrderMessage.newBuilder()
+                        .mergeFrom(MessageCodec.encode(decided(signers, REPLICA, sequence, batch)));
+                entry.getDecidedBuilder()
+                        .getCertificateBuilder()
+                        .setDigest(batch.digest().bytes());
+                out.writeByte(DECISION_KIND);
+                out.writeInt(entry.build().getSerializedSize());
+                entry.build().writeTo(out);
+            }
+            out.write(sha256.digest());
+        }
+
+        Programs.run(0, ChildJvm.quick("-Xmx48m").command(SmallHeap.class, forged));
+    }
+
+    /** Restores a backup in a JVM of its own, whose heap is smaller than the batches. */
+    static final class SmallHeap {
+        private SmallHeap() {}
+
+        public static void main(String[] arguments) throws IOException, MalformedStateException {
+            var restored = new StoredGroup(Path.of(arguments[0])).restore(List.of(Chronicle.MOUNT));
+            assertEquals(LARGE_BATCHES, restored.executor().sequence());
+        }
     }
 
     /** Executes the batches of a group with one voter, and writes their decisions to a backup. */
