@@ -36,6 +36,7 @@ import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.storage.log.FileStorage;
 import org.kingcobra.bft.internal.util.FolderLock;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.MalformedStateException;
 
@@ -153,7 +154,9 @@ public final class LostGroup {
 
     Successor successor(Genesis genesis, GroupConfig.Rules rules, long clockMicros) {
         var services = GroupRecord.servicesOf(mounts);
-        GroupRecord group = new GroupRecord(genesis, ConfigurationChain.of(genesis), rules, services, settings());
+        Charter charter = genesis.charter(); // The id of a group of parties covers its settings.
+        var settings = charter.parties().isEmpty() ? settings() : charter.settings();
+        GroupRecord group = new GroupRecord(genesis, ConfigurationChain.of(genesis), rules, services, settings);
         return new Successor(old.executor(), group, clockMicros);
     }
 

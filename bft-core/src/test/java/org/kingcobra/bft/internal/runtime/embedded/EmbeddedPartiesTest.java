@@ -27,6 +27,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.admin.Backups;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
 
@@ -94,7 +95,8 @@ class EmbeddedPartiesTest {
         }
 
         assertThrows(IOException.class, () -> Backups.recover(folder, 1, GroupOptions.in(next), mount));
-        Backups.recover(folder, 1, withParties(GroupOptions.in(next), 2), mount);
+        Backups.Recovery recovery = Backups.recover(folder, 1, withParties(GroupOptions.in(next), 2), mount);
+        assertEquals(recovery.genesis(), new StoredGroup(next).group().genesis());
         try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(next), mount)) {
             assertServesOnlyAda(group);
         }
