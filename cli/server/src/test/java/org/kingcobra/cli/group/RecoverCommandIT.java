@@ -160,6 +160,18 @@ class RecoverCommandIT {
     }
 
     @Test
+    void aForeignBackupDoesNotHideTheServicesInAnEmbeddedGroupsFolder() throws Exception {
+        try (ReplicaGroup own = Replicas.embedded(1, GroupOptions.in(folder.resolve("data")), NOTES);
+                ReplicaGroup foreign = Replicas.embedded(1, NOTES)) {
+            own.client(ALICE).call(new Add());
+            foreign.client(ALICE).call(new Add());
+            Backups.take(foreign, folder.resolve("foreign"));
+        }
+
+        expect(0, "recover --rehearse --from ~/data ~/foreign", "would reach batch", "of a different group");
+    }
+
+    @Test
     void anEmbeddedGroupMovesToTheNetworkWithItsKeysOnceItHasStopped() throws Exception {
         KeyFolder keys = new KeyFolder(Files.createDirectory(folder.resolve("data")));
         Identity authority = Identities.generate();
