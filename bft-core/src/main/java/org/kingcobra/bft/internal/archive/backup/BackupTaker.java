@@ -11,7 +11,6 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -280,9 +279,9 @@ public final class BackupTaker {
         ByteString digests = ByteString.copyFrom(Lists.transform(manifest.digests(), Digest::bytes));
         // A large state has index chunks after its pages. They hold the pages' digests, and the manifest holds theirs.
         if (manifest.digests().size() < manifest.pages()) {
-            List<ByteString> index = new ArrayList<>();
-            copyChunks(sequence, manifest.pages(), digests, index::add);
-            digests = ByteString.copyFrom(index);
+            ByteString.Output index = ByteString.newOutput(); // A chunk would keep its whole response in memory.
+            copyChunks(sequence, manifest.pages(), digests, chunk -> chunk.writeTo(index));
+            digests = index.toByteString();
         }
         out.checkpoint(checkpoint, manifest.summary());
         copyChunks(sequence, 0, digests, out::page);
