@@ -1,6 +1,5 @@
 package org.kingcobra.workload.consortium;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
@@ -466,7 +465,7 @@ final class Forger {
         ListMultimap<Byte, ByteString> entries = entriesOf(file);
         List<ByteString> decisions = entries.get(DECISION);
         Batch other = Batch.of(List.of(ByteString.copyFromUtf8("the other branch")));
-        return MessageCodec.decode(decisions.isEmpty() ? ByteString.EMPTY : Iterables.getLast(decisions))
+        return MessageCodec.decode(decisions.isEmpty() ? ByteString.EMPTY : decisions.get(decisions.size() - 1))
                 .map(last -> ((Message.Decided) last).certificate())
                 .filter(last -> last.slot().membership() == membership().id())
                 .map(last -> {

@@ -154,7 +154,7 @@ public record GroupRecord(
     /** Keeps the links of the chain that prove themselves. Throws {@link IllegalArgumentException} for a malformed genesis. */
     public static GroupRecord decode(ByteString bytes) throws MalformedStateException {
         Stored stored = CODEC.decodeCanonical(bytes, RecordCodec.NEWEST);
-        SortedMap<ClientId, String> parties = new TreeMap<>();
+        TreeMap<ClientId, String> parties = new TreeMap<>();
         Streams.forEachPair(stored.authorityKeys.stream(), stored.parties.stream(), parties::put);
         Genesis genesis = new Genesis(stored.nonce, stored.replicas, stored.authorityKeys, stored.authorityThreshold)
                 .withStandbys(stored.standbys)
