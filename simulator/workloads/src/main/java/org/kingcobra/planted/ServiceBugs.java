@@ -210,7 +210,7 @@ final class ServiceBugs {
                 bug(
                         "old-announcement-returns",
                         "a leader can bring back an announcement that its replica has replaced",
-                        in("execution.CoreCommands", "!isLatest || !announcedThisBatch", "!announcedThisBatch")));
+                        in("execution.CoreCommands", "!isLatest(command) || !announced", "!announced")));
     }
 
     static List<PlantedBug> services() {
