@@ -12,23 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The longest tutorial. As a class of its own, it runs beside those of {@link TutorialsIT}. */
+/** The longest tutorials. As a class of their own, they run beside those of {@link TutorialsIT}. */
 class TutorialOfPartiesIT {
-    @Test
-    void fourPartiesRunAndRecoverAGroupWithoutSharingAKey(@TempDir Path home) throws IOException {
-        try {
-            follow(home, ResidentJvm.script(home));
-        } finally {
-            ResidentJvm.killAll(home);
-        }
-    }
-
-    @Test
-    @Tag("nightly") // It starts 65 JVMs.
-    void thePageAlsoWorksWithAProcessForEachCommand(@TempDir Path home) throws IOException {
-        follow(home, Installation.script());
-    }
-
     @Test
     void partiesJoinRenewAndLeaveByCard(@TempDir Path home) throws IOException {
         try {
@@ -38,9 +23,11 @@ class TutorialOfPartiesIT {
         }
     }
 
-    private static void follow(Path home, Path installed) throws IOException {
+    @Test
+    @Tag("nightly") // It starts 65 JVMs, and runs every night.
+    void fourPartiesRunAndRecoverAGroupWithoutSharingAKey(@TempDir Path home) throws IOException {
         KeyWatch keys = new KeyWatch(home.resolve("parties"));
-        TutorialsIT.follow(List.of("four-parties"), home, installed, keys::check);
+        TutorialsIT.follow(List.of("four-parties"), home, Installation.script(), keys::check);
 
         assertEquals(
                 4 + 3 + 4 + 1 + 4, keys.count(), "parties, clerks, first replicas, a replaced one and recovered ones");

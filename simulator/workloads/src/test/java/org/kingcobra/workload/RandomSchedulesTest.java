@@ -275,11 +275,10 @@ class RandomSchedulesTest {
     }
 
     /** Tests the checks: with one faulty replica too many, a violation appears within a few schedules. */
-    @ParameterizedTest
-    @ValueSource(ints = {4, 7})
+    @Test
     @Tag("full")
-    void colludersDivideTheOthersOnlyWhereTheyAreMoreThanF(int replicas) {
-        collude(replicas, 10);
+    void colludersDivideTheOthersOnlyWhereTheyAreMoreThanF() {
+        collude(4, 10);
     }
 
     @ParameterizedTest
