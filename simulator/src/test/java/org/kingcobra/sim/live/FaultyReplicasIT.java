@@ -47,6 +47,9 @@ import org.kingcobra.sim.fault.Behavior;
 class FaultyReplicasIT {
     private static final int ANSWERS = 600;
 
+    /** Almost four checkpoint intervals. After a shorter outage, a replica can replay its peers' logs. */
+    private static final int BATCHES_FOR_A_TRANSFER = 1_000;
+
     private static final int IN_FLIGHT = 16;
     private static final GroupOptions LONG_TIMEOUT =
             GroupOptions.DEFAULT.withClient(ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(1)));
@@ -186,11 +189,15 @@ class FaultyReplicasIT {
                 isProved(client) ? "named with proof" : "no proof");
     }
 
-    /** A restarted leader steps down. A replica that has missed a checkpoint fetches a state. */
+    /** A restarted leader steps down. A replica fetches a state only if its peers have dropped its next batch. */
     private void restart(Controls group, int replica, Behavior behavior, Client client) {
         group.crash.accept(replica);
         if (behavior == Behavior.FALSE_STATE) {
-            count(client, ANSWERS);
+            ReplicaMetrics peer = group.metrics.apply((replica + 1) % 4);
+            long end = peer.level(ReplicaMetrics.Level.SEQUENCE) + BATCHES_FOR_A_TRANSFER;
+            while (peer.level(ReplicaMetrics.Level.SEQUENCE) < end) {
+                count(client, ANSWERS);
+            }
         }
         group.restart.accept(replica);
     }
