@@ -169,6 +169,16 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         return outdated;
     }
 
+    /** The {@link #enclosingRecord(Path)} of any of the paths. Throws if they lie in the folders of different groups. */
+    public static Optional<GroupRecord> enclosingRecord(List<Path> paths) throws IOException {
+        List<GroupRecord> found =
+                paths.stream().flatMap(path -> enclosingRecord(path).stream()).toList();
+        if (found.stream().map(GroupRecord::genesis).distinct().count() > 1) {
+            throw new IOException(paths + " include the folders of different groups: specify only those of one");
+        }
+        return found.stream().findFirst();
+    }
+
     /** The record of the embedded group whose folder this is or lies in, if its file {@code genesis} is intact. */
     public static Optional<GroupRecord> enclosingRecord(Path path) {
         try {

@@ -143,15 +143,22 @@ public final class StoredGroup {
                 sources.add(BackupFile.read(path));
                 return;
             }
-            for (Path replica : replicaFolders(path)) {
-                sources.addAll(StoredHistory.inFolder(replica, known));
-                QuarantineFolder.in(replica).forEach(each -> sources.addAll(StoredHistory.inFolder(each, known)));
-            }
+            replicaFolders(path).forEach(this::readReplica);
             if (sources.size() == before) {
                 problems.add(path + " holds no log of a known group");
             }
         } catch (IOException | UncheckedIOException e) {
             problems.add(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** An unreadable folder must not hide those of the other replicas. */
+    private void readReplica(Path folder) {
+        try {
+            sources.addAll(StoredHistory.inFolder(folder, known));
+            QuarantineFolder.in(folder).forEach(each -> sources.addAll(StoredHistory.inFolder(each, known)));
+        } catch (IOException | UncheckedIOException e) {
+            problems.add(folder + ": " + e.getMessage());
         }
     }
 
@@ -205,6 +212,11 @@ public final class StoredGroup {
                 Lists.transform(sources, StoredHistory::group),
                 Comparator.comparing((GroupRecord each) -> !each.services().isEmpty())
                         .thenComparingLong(each -> each.chain().newest().number()));
+    }
+
+    /** The backups and folders that hold a part of the group's history. */
+    public List<Path> paths() {
+        return Lists.transform(sources, StoredHistory::source);
     }
 
     /** The last decided batch that the files claim to hold. */

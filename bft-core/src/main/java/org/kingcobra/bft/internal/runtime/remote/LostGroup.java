@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.runtime.remote;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,17 +57,20 @@ public final class LostGroup {
                         mount.name().equals(IdempotencyService.NAME) || mount.tag() == IdempotencyService.TAG)) {
             mounts.add(IdempotencyService.mount(settings()));
         }
-        Optional<GroupRecord> trusted = known.map(GroupRecord::of).or(() -> GroupFolder.enclosingRecord(from.get(0)));
+        Optional<GroupRecord> trusted =
+                known.isPresent() ? known.map(GroupRecord::of) : GroupFolder.enclosingRecord(from);
+        StoredGroup stored = new StoredGroup(from, trusted, known.flatMap(GroupConfig::historyId));
+        for (Path source : Iterables.filter(stored.paths(), each -> Files.isWritable(each.resolve("lock")))) {
+            FolderLock.take(source, "lock").close(); // Its group might still serve clients.
+        }
         try {
-            old = new StoredGroup(from, trusted, known.flatMap(GroupConfig::historyId)).restore(mounts);
+            old = stored.restore(mounts);
         } catch (MalformedStateException e) {
             throw new IOException(e.getMessage(), e);
         }
         if (!old.executor().hasServices()) {
             throw new IOException(old.source()
                     + " holds no certified batch with a state of the services: use another folder or backup");
-        } else if (Files.isWritable(old.source().resolve("lock"))) {
-            FolderLock.take(old.source(), "lock").close(); // Its group might still serve clients.
         }
         Set<String> running = old.executor().stateRoots().keySet();
         mounts.removeIf(mount -> !running.contains(mount.name()));

@@ -135,7 +135,6 @@ public final class PageFiles implements PageStore {
     /** Verifies every page that is found from now on, and uses no stored index, because anybody can forge a checksum. */
     void trustNothing() {
         isUntrusted = true;
-        lastTrustedFile = 0;
     }
 
     static String name(long file) {
@@ -270,7 +269,7 @@ public final class PageFiles implements PageStore {
         if (!stored.isLost()) {
             return stored.page;
         }
-        boolean isTrusted = location.file <= lastTrustedFile;
+        boolean isTrusted = !isUntrusted && location.file <= lastTrustedFile;
         long size = sizeOf(location.file);
         if (location.offset >= 0 && location.bytes >= 0 && (long) location.offset + location.bytes <= size) {
             stored.place(isUntrusted ? location.withIndexBytes(0) : location);

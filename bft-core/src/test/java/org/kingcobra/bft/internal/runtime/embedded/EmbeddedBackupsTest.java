@@ -35,6 +35,7 @@ import org.kingcobra.bft.internal.archive.backup.BackupFile;
 import org.kingcobra.bft.internal.archive.backup.StoredGroup;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
+import org.kingcobra.bft.internal.runtime.remote.LostGroup;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -154,6 +155,52 @@ class EmbeddedBackupsTest {
                 new StoredGroup(halves, Optional.empty(), Optional.empty()).restore(List.of(Chronicle.MOUNT));
 
         assertEquals(real.executor().chainHead(), both.executor().chainHead());
+    }
+
+    @Test
+    void anUnreadableFolderHidesNoneOfTheOthers() throws Exception {
+        Path old = folder.resolve("old");
+        appendAndStop(old, "only in the second folder", group -> {});
+        FileTrees.copy(old.resolve("replica-0"), old.resolve("replica-1"));
+        Files.delete(old.resolve("replica-0/group"));
+        Files.createDirectory(old.resolve("replica-0/group"));
+
+        StoredGroup.Restored state = new StoredGroup(old).restore(List.of(Chronicle.MOUNT));
+
+        assertEquals(
+                List.of("only in the second folder"),
+                state.executor().service(Chronicle.class).lines());
+        assertTrue(state.warnings().toString().contains(old.resolve("replica-0") + ": "), state.warnings()::toString);
+    }
+
+    @Test
+    void theOrderOfTheSourcesDoesNotChooseTheGroup() throws Exception {
+        Path own = folder.resolve("own");
+        Path other = folder.resolve("other");
+        appendAndStop(own, "own", group -> {});
+        appendAndStop(other, "other", group -> {});
+        backUp(1, 1);
+
+        assertEquals(own.resolve("replica-0"), rehearse(file, own).source());
+        Exception both = assertThrows(IOException.class, () -> rehearse(other, own));
+        assertTrue(String.valueOf(both.getMessage()).contains("different groups"), both::toString);
+    }
+
+    @Test
+    void aBackupDoesNotHideThatTheGroupInAFolderStillRuns() throws Exception {
+        Path old = folder.resolve("old");
+        try (ReplicaGroup group = Replicas.embedded(1, GroupOptions.in(old), Chronicle.MOUNT);
+                Client client = group.client(ALICE)) {
+            append(client, "line");
+            Backups.take(group, file);
+
+            Exception running = assertThrows(IOException.class, () -> rehearse(file, old));
+            assertTrue(String.valueOf(running.getMessage()).contains("is locked"), running::toString);
+        }
+    }
+
+    private static Backups.Recovery rehearse(Path... from) throws IOException {
+        return new LostGroup(List.of(from), Optional.empty(), List.of(Chronicle.MOUNT)).rehearse();
     }
 
     /** Every release must recover this sample, so it is never renewed after the first one. */

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.storage.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -37,6 +38,17 @@ class PageFilesTest extends LogScene {
         return LogFiles.numbers(storage, LogFiles.PAGES).stream()
                 .mapToInt(file -> storage.read(PageFiles.name(file)).size())
                 .sum();
+    }
+
+    @Test
+    void aPageOfAnUntrustedFolderIsVerifiedWhicheverFileItClaims() {
+        PageFiles untrusted = new PageFiles(storage);
+        untrusted.trustNothing();
+        Page absent = Page.of(ByteString.copyFromUtf8("in no file"));
+
+        assertTrue(untrusted
+                .find(absent.digest(), new PageFiles.Location(0, 0, 0, 0), /* isReadOnDemand= */ true)
+                .isLost());
     }
 
     @Test
