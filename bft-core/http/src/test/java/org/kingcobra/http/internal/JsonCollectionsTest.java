@@ -44,11 +44,7 @@ class JsonCollectionsTest {
     void answersAndEventsKeepTheirOrderWhileRequestsStayCanonical() throws InterruptedException {
         Rooms rooms = new Rooms(new TreeSet<>(List.of(100, 200, 300)), new TreeMap<>(Map.of(-1, true, 1, false)));
         String json = "{\"free\":[100,200,300],\"floors\":{\"-1\":true,\"1\":false}}";
-        int type = schema.entries().stream()
-                .filter(entry -> entry.name().equals("Rooms"))
-                .findFirst()
-                .orElseThrow()
-                .type();
+        int type = typeOf(schema, "Rooms");
 
         ByteString answer = untyped(client)
                 .submit(NamedRequest.TAG, NamedRequest.payloadOf(new Announce(rooms)))
@@ -64,6 +60,33 @@ class JsonCollectionsTest {
                         .value());
         assertEquals(
                 RecordCodec.of(Rooms.class).encode(rooms), new JsonEncoder(schema, Map.of()).encode(type, "", json));
+    }
+
+    record Tally(Map<Character, String> byLetter) implements Command<Rooms> {}
+
+    @Test
+    void aMapKeyMayBeHalfOfASurrogatePair() {
+        ApiSchema letters = Describe.ask(ServiceHarness.with(Services.mount("letters", service -> {
+                    service.command(Tally.class, (tally, call) -> new Rooms(new TreeSet<>(), new TreeMap<>()));
+                    return service;
+                }))
+                .client("ann"));
+        int type = typeOf(letters, "Tally");
+        ByteString bytes = RecordCodec.of(Tally.class)
+                .encode(new Tally(
+                        Map.of(Character.MIN_HIGH_SURROGATE, "\\" + "ud800", Character.MAX_LOW_SURROGATE, "$1😀")));
+
+        String json = new JsonDecoder(letters).decode(type, bytes);
+
+        assertEquals(bytes, new JsonEncoder(letters, Map.of()).encode(type, "", json));
+    }
+
+    private static int typeOf(ApiSchema schema, String name) {
+        return schema.entries().stream()
+                .filter(entry -> entry.name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .type();
     }
 
     @Test
