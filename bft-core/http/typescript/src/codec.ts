@@ -131,9 +131,10 @@ const SCALARS: Record<string, Scalar | undefined> = {
   RAW: { ...TEXT, accepts: () => true, write: (out, value) => out.bytes(value), read: input => input.bytes() },
   CHARACTER: {
     wire: WireType.Varint,
-    accepts: value => typeof value === "string" && value.length === 1,
-    write: (out, value) => out.int32(value.charCodeAt(0)),
-    read: input => String.fromCharCode(input.int32()),
+    accepts: value => typeof value === "string" && /^(.|U\+D[89A-F][0-9A-F]{2})$/s.test(value),
+    write: (out, value) => out.int32(value.length === 1 ? value.charCodeAt(0) : parseInt(value.slice(2), 16)),
+    read: input =>
+      String.fromCharCode(input.int32()).replace(/\p{Surrogate}/u, half => "U+" + half.charCodeAt(0).toString(16).toUpperCase()),
   },
   ENUM: {
     wire: WireType.Varint,

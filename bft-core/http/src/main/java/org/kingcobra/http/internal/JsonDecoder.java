@@ -197,8 +197,11 @@ public final class JsonDecoder {
         };
     }
 
-    /** A character may be half of a surrogate pair, which UTF-8 cannot hold. */
+    /** Half of a surrogate pair is spelled out, as in {@code U+D800}, because JSON parsers may refuse its escape. */
     private static String escaped(char character) {
+        if (Character.isSurrogate(character)) {
+            return "U+" + HexFormat.of().withUpperCase().toHexDigits(character);
+        }
         return character >= ' ' && character <= '~' && character != '"' && character != '\\'
                 ? String.valueOf(character)
                 : "\\u" + HexFormat.of().toHexDigits(character);

@@ -49,7 +49,6 @@ public final class JsonEncoder {
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
-    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|\\\\)");
     private static final Pattern SHORT_DURATION = Pattern.compile("(-?\\d{1,19}(?:\\.\\d{1,9})?)(ms|s|m|h|d)");
     private static final Pattern WEEKS = Pattern.compile("(-?)P(\\d{1,18})W");
     private static final Duration WEEK = Duration.ofDays(7);
@@ -103,7 +102,7 @@ public final class JsonEncoder {
      * @throws IllegalArgumentException if the JSON does not fit; the message names the field and the expected form
      */
     public ByteString encode(int type, String path, String json) {
-        try (JsonParser parser = JSON.createParser(unescapeSurrogates(json))) {
+        try (JsonParser parser = JSON.createParser(json)) {
             checkArgument(parser.nextToken() != null, "expected JSON after %s", path);
             Node node = parse(parser);
             checkArgument(parser.nextToken() == null, "expected one JSON value after %s", path);
@@ -114,13 +113,6 @@ public final class JsonEncoder {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** A map's key of type {@code Character} may be half of a surrogate pair. Jackson refuses that in a name only if it is escaped. */
-    private static String unescapeSurrogates(String json) {
-        return ESCAPE.matcher(json)
-                .replaceAll(escape ->
-                        escape.group(1) == null ? "$0" : Character.toString(HexFormat.fromHexDigits(escape.group(1))));
     }
 
     private static Node parse(JsonParser parser) throws IOException {
@@ -290,8 +282,8 @@ public final class JsonEncoder {
             case BYTE -> out.writeInt32NoTag(Byte.parseByte(text));
             case SHORT -> out.writeInt32NoTag(Short.parseShort(text));
             case CHARACTER -> {
-                checkArgument(text.length() == 1);
-                out.writeInt32NoTag(text.charAt(0));
+                checkArgument(text.length() == 1 || text.matches("U\\+D[89A-F][0-9A-F]{2}"));
+                out.writeInt32NoTag(text.length() == 1 ? text.charAt(0) : HexFormat.fromHexDigits(text.substring(2)));
             }
             case INT32 -> out.writeInt32NoTag(Integer.parseInt(text));
             case INT64 -> out.writeInt64NoTag(Long.parseLong(text));

@@ -116,6 +116,8 @@ class RelayVectorsTest {
             stock {"b":1,"aa":0,"":2,"__proto__":3} {} []
             notes {"256":"a","-1":null,"0":""}
             rates {"2030-01-01T00:00:00Z":["BLUE","RED"]} {"2030-01-01T00:00:00Z":[],"2030-01-01T01:00:00+01:00":[]}
+            letter "x" "U+DFFF" "U+0041" "yz"
+            letters {"U+D800":"y"}
             areas [{"key":{"radius":0.5},"value":true},{"key":{"radius":0},"value":false}]
             generated {} {"value":{"value":"00FF"}}
             """;
@@ -176,7 +178,9 @@ class RelayVectorsTest {
             Map<String, Long> stock,
             Map<Integer, Optional<String>> notes,
             Map<Instant, Set<Colour>> rates,
-            Map<Circle, Boolean> areas)
+            Map<Circle, Boolean> areas,
+            Optional<Character> letter,
+            Map<Character, Character> letters)
             implements Command<Long> {}
 
     private final ObjectMapper json = new ObjectMapper();

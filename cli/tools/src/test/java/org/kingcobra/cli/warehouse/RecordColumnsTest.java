@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.http.internal.JsonDecoder;
 
 class RecordColumnsTest {
     record Hold(Duration term) {}
@@ -27,6 +28,20 @@ class RecordColumnsTest {
         List<@Nullable Object> row = new ArrayList<>();
         columns.append("{\"at\":\"1970-01-01T01:00:01+01:00\",\"seats\":{\"a\":2},\"season\":\"2030\"}", row);
         assertEquals(List.of(1_000_000L, 3_600L, "{\"a\":2}", 2030L), row);
+    }
+
+    record Tally(Map<Character, Integer> byLetter) {}
+
+    @Test
+    void aMapKeyThatIsHalfOfASurrogatePairStopsNoExport() {
+        ApiSchema.Builder builder = new ApiSchema.Builder();
+        RecordCodec<Tally> codec = RecordCodec.of(Tally.class);
+        builder.add("letters", ApiSchema.Kind.EVENT, 1, codec, Optional.empty());
+        ApiSchema schema = builder.build();
+        String json = new JsonDecoder(schema).decode(0, codec.encode(new Tally(Map.of(Character.MIN_SURROGATE, 1))));
+        List<@Nullable Object> row = new ArrayList<>();
+        new RecordColumns(schema, 0, "event").append(json, row);
+        assertEquals(List.of("{\"U+D800\":1}"), row);
     }
 
     @Test
