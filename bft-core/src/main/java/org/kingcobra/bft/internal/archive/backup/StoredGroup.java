@@ -143,7 +143,7 @@ public final class StoredGroup {
                 sources.add(BackupFile.read(path));
                 return;
             }
-            replicaFolders(path).forEach(this::readReplica);
+            (isOfAReplica(path) ? List.of(path) : subfolders(path)).forEach(this::readReplica);
             if (sources.size() == before) {
                 problems.add(path + " holds no log of a known group");
             }
@@ -152,12 +152,20 @@ public final class StoredGroup {
         }
     }
 
-    /** An unreadable folder must not hide those of the other replicas. */
     private void readReplica(Path folder) {
+        readLogs(folder);
+        try {
+            QuarantineFolder.in(folder).forEach(this::readLogs);
+        } catch (IOException | UncheckedIOException e) {
+            problems.add(folder + ": " + e);
+        }
+    }
+
+    /** An unreadable folder must not hide any other. */
+    private void readLogs(Path folder) {
         try {
             sources.addAll(StoredHistory.inFolder(folder, known));
-            QuarantineFolder.in(folder).forEach(each -> sources.addAll(StoredHistory.inFolder(each, known)));
-        } catch (IOException | UncheckedIOException e) {
+        } catch (UncheckedIOException e) {
             problems.add(folder + ": " + e.getMessage());
         }
     }
@@ -182,22 +190,21 @@ public final class StoredGroup {
 
     /** Whether a path is a backup, a replica's folder, or a folder that holds such folders. */
     public static boolean isAt(Path path) throws IOException {
-        return Files.isDirectory(path) ? !replicaFolders(path).isEmpty() : BackupFile.isBackup(path);
+        return Files.isDirectory(path)
+                ? isOfAReplica(path) || Iterables.any(subfolders(path), StoredGroup::isOfAReplica)
+                : BackupFile.isBackup(path);
     }
 
-    private static List<Path> replicaFolders(Path path) throws IOException {
-        if (isOfAReplica(path)) {
-            return List.of(path);
-        }
+    private static List<Path> subfolders(Path path) throws IOException {
         return MoreFiles.listFiles(path).stream()
-                .filter(child -> Files.isDirectory(child) && Files.isReadable(child) && isOfAReplica(child))
+                .filter(child -> Files.isDirectory(child) && !child.endsWith("lost+found"))
                 .sorted()
                 .toList();
     }
 
     private static boolean isOfAReplica(Path folder) {
         return Files.isDirectory(folder.resolve(QuarantineFolder.NAME))
-                || LogSalvage.hasLog(new ReadOnlyStorage(folder));
+                || (Files.isReadable(folder) && LogSalvage.hasLog(new ReadOnlyStorage(folder)));
     }
 
     /** With a trusted record, only the links of its chain come from the source, and those prove themselves. */

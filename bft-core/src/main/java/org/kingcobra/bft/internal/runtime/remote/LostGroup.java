@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.runtime.remote;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,8 +59,10 @@ public final class LostGroup {
         Optional<GroupRecord> trusted =
                 known.isPresent() ? known.map(GroupRecord::of) : GroupFolder.enclosingRecord(from);
         StoredGroup stored = new StoredGroup(from, trusted, known.flatMap(GroupConfig::historyId));
-        for (Path source : Iterables.filter(stored.paths(), each -> Files.isWritable(each.resolve("lock")))) {
-            FolderLock.take(source, "lock").close(); // Its group might still serve clients.
+        for (Path source : stored.paths()) {
+            if (Files.isRegularFile(source.resolve("lock")) && Files.isWritable(source.resolve("lock"))) {
+                FolderLock.take(source, "lock").close(); // Its group might still serve clients.
+            }
         }
         try {
             old = stored.restore(mounts);

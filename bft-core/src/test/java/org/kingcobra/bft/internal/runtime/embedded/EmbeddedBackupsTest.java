@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.kingcobra.bft.internal.runtime.remote.ChronicleGroup.append;
 
 import com.google.common.collect.Lists;
@@ -171,6 +172,42 @@ class EmbeddedBackupsTest {
                 List.of("only in the second folder"),
                 state.executor().service(Chronicle.class).lines());
         assertTrue(state.warnings().toString().contains(old.resolve("replica-0") + ": "), state.warnings()::toString);
+    }
+
+    @Test
+    void anUnreadableQuarantineFolderHidesNoLaterOne() throws Exception {
+        Path old = folder.resolve("old");
+        appendAndStop(old, "only in the second folder", group -> {});
+        Path quarantine = folder.resolve("replica/quarantine");
+        Files.createDirectories(quarantine.resolve("1/group"));
+        FileTrees.copy(old.resolve("replica-0"), quarantine.resolve("2"));
+
+        Backups.Recovery recovery = rehearse(folder.resolve("replica"));
+
+        assertEquals(quarantine.resolve("2"), recovery.source());
+        assertTrue(recovery.warnings().toString().contains(quarantine.resolve("1") + ": "), recovery::toString);
+    }
+
+    @Test
+    void aFolderWithoutPermissionIsNamedInAWarning() throws Exception {
+        Path old = folder.resolve("old");
+        appendAndStop(old, "line", group -> {});
+        Path closed = Files.createDirectory(old.resolve("replica-1"));
+        assumeTrue(closed.toFile().setReadable(false) && !Files.isReadable(closed), "this user reads every folder");
+
+        Backups.Recovery recovery = rehearse(old);
+
+        assertTrue(recovery.warnings().toString().contains(closed + ": "), recovery::toString);
+    }
+
+    @Test
+    void aLockThatIsNoFileStopsNoRecovery() throws Exception {
+        Path old = folder.resolve("old");
+        appendAndStop(old, "line", group -> {});
+        Files.delete(old.resolve("replica-0/lock"));
+        Files.createDirectory(old.resolve("replica-0/lock"));
+
+        assertEquals(old.resolve("replica-0"), rehearse(old).source());
     }
 
     @Test
