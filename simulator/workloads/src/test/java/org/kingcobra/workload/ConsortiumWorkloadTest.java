@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behavior;
@@ -47,6 +49,18 @@ class ConsortiumWorkloadTest {
         }
         assertEquals(Set.of(), missing);
         assertEquals(Set.of(), notInjected);
+    }
+
+    /**
+     * The first seed draws a large state, which is slow to erase and leaves little storage for a siege. In the second, a
+     * portal sends a number that only the batches of a lost group had made possible.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {-8615238413174893983L, -1468079969596964210L})
+    @Tag("nightly")
+    void theChecksAllowForALargeStateAndForLostBatches(long seed) {
+        Scenario scenario = scenarioOf(seed);
+        assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
     }
 
     @Test

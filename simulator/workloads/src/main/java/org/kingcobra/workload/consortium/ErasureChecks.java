@@ -139,7 +139,9 @@ final class ErasureChecks {
     private static void awaitEnd(GroupDriver group) {
         BatchExecutor state = group.oracle.reference();
         long checkpointBatches = CHECKPOINTS * state.rules().checkpointInterval();
-        long deadline = state.sequence() + 2 * checkpointBatches;
+        // A batch may have credit for the rewrite of only one range, so a larger state takes longer.
+        long ranges = state.mapUsage().stream().mapToLong(List::size).sum();
+        long deadline = state.sequence() + ranges + 2 * checkpointBatches;
         long lastForced = 0;
         while (isErasing(group)) {
             InvariantViolationException.unless(state.sequence() < deadline, ERASURE, "an erasure never ends");

@@ -62,8 +62,12 @@ final class PortalRequests {
             ConsortiumOracle oracle, ClientId sender, RequestedOperation carrier, long nowMicros, Reply given) {
         Signed signed = of(carrier);
         ClientId user = signed.id().client();
+        // The numbers continue after a recovery, which may have lost the batches that made them possible.
+        boolean isTooHigh =
+                signed.id().number() > Limits.operationMax(oracle.reference().sequence());
         if (!signed.group().equals(oracle.reference().configurations().groupId())
                 || !signed.portal().equals(sender)
+                || isTooHigh
                 || !oracle.parties.serves(user)
                 || oracle.parties.suspends(user, carrier, 0)) {
             return Optional.of(CoreStatus.CLIENT_NOT_PERMITTED);

@@ -70,7 +70,7 @@ final class SettingChecks {
                 "a lower storage limit gets %s, and one beyond the heaps gets %s",
                 lowered,
                 tooHigh);
-        long next = current + 1 + group.random.below(STORABLE_MEBIBYTES - 1);
+        long next = current + 1 + group.random.below(STORABLE_MEBIBYTES - (int) current);
         proposalDriver.decide(storageLimit(next));
         raised.put(group.id(), next);
     }
