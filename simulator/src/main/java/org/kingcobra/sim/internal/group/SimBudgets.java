@@ -5,10 +5,10 @@ import static org.kingcobra.sim.check.InvariantId.PEER_BUDGETS;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.node.replica.FrameMeter;
@@ -29,6 +29,9 @@ import org.kingcobra.sim.report.Mark;
  *
  * <p>Two kinds of links have no budget, as in an embedded group. A Byzantine peer has none until it floods, because a pause would
  * weaken its other attacks. A link that has corrupted a message has none, because TLS would not have delivered that message.
+ *
+ * <p>A frame belongs to the key that has sent it. If a replica's id gets a new key, the unread frames of the old key are lost
+ * with its connection.
  */
 final class SimBudgets {
     /** A signed vote, which stands for all fields beside the payload. */
@@ -42,16 +45,19 @@ final class SimBudgets {
     private static final long BYTES_PER_MICRO = 6;
     private static final long REFUND_BYTES_PER_REPLICA = 1 << 13;
 
+    /** A replica under one of its keys. */
+    private record Sender(int replicaId, ClientId key) {}
+
     private final SimGroup group;
     private final int replicaId;
     private final SimClock clock;
     private final Consumer<Runnable> inbox;
     private final SenderBudgets budgets = new SenderBudgets();
     private final FrameMeter meter;
-    private final Map<Integer, ArrayDeque<Runnable>> unread = new TreeMap<>();
+    private final Map<Sender, ArrayDeque<Runnable>> unread = new HashMap<>(); // never iterated
 
     /** For each flooding peer: the {@link #creditBytes} at its first frame, plus the bytes that were read of its flood. */
-    private final Map<Integer, Long> floods = new TreeMap<>();
+    private final Map<Sender, Long> floods = new HashMap<>(); // never iterated
 
     private List<ClientId> peerKeys = List.of();
     private long refundedBytes;
@@ -70,14 +76,26 @@ final class SimBudgets {
         return meter.counting(check);
     }
 
-    /** Reads a frame at once, or in its turn after the sender's pause. To be called in an input. */
-    void read(int from, Runnable frame) {
+    /** Returns the input that reads a frame which arrives now. */
+    Runnable arrived(int from, Runnable frame) {
+        if (!group.isReplica(from)) {
+            return frame;
+        }
+        Sender sender = sender(from);
+        return () -> read(sender, frame);
+    }
+
+    /** Reads a frame at once, or in its turn after the sender's pause. */
+    private void read(Sender from, Runnable frame) {
+        if (isReplaced(from)) {
+            return;
+        }
         if (unread.containsKey(from)) {
             unread.get(from).add(frame);
-        } else if (group.isReplica(from) && budgets.pauseMicros(key(from), clock.nowMicros()) > 0) {
+        } else if (budgets.pauseMicros(from.key(), clock.nowMicros()) > 0) {
             group.reach(Mark.PEER_PAUSED);
-            if (!group.isByzantine(from)) {
-                object("it pauses the honest replica " + from);
+            if (!group.isByzantine(from.replicaId())) {
+                object("it pauses the honest replica " + from.replicaId());
             }
             unread.put(from, new ArrayDeque<>(List.of(frame)));
             resume(from);
@@ -86,10 +104,10 @@ final class SimBudgets {
         }
     }
 
-    private void resume(int from) {
+    private void resume(Sender from) {
         ArrayDeque<Runnable> frames = unread.get(from);
-        long pauseMicros = budgets.pauseMicros(key(from), clock.nowMicros());
-        if (frames == null || frames.isEmpty()) {
+        long pauseMicros = budgets.pauseMicros(from.key(), clock.nowMicros());
+        if (frames == null || frames.isEmpty() || isReplaced(from)) {
             unread.remove(from);
         } else if (pauseMicros > 0) {
             clock.after(Math.min(pauseMicros, POLL_MICROS), () -> inbox.accept(() -> resume(from)));
@@ -113,17 +131,19 @@ final class SimBudgets {
     }
 
     private PeerFrame frame(int from, SimMessage message, ReplicaNode node) {
+        Sender sender = sender(from);
         long bytes = CostModel.payloadBytes(message);
         if (bytes == PeerFlood.PAYLOAD_BYTES && group.isByzantine(from) && !node.isFetchingState()) {
-            floods.putIfAbsent(from, creditBytes());
-            if (floods.merge(from, bytes, Long::sum) > creditBytes() + BURST_BYTES) {
+            floods.putIfAbsent(sender, creditBytes());
+            if (floods.merge(sender, bytes, Long::sum) > creditBytes() + BURST_BYTES) {
                 object("it reads the flood of replica " + from + " faster than a budget allows");
             }
         }
         boolean hasBudget = group.isByzantine(from)
-                ? floods.containsKey(from)
+                ? floods.containsKey(sender)
                 : !group.network().hasDamaged(from, replicaId);
-        return new PeerFrame(from, hasBudget ? Optional.of(key(from)) : Optional.empty(), HEADER_BYTES + (int) bytes);
+        return new PeerFrame(
+                from, hasBudget ? Optional.of(sender.key()) : Optional.empty(), HEADER_BYTES + (int) bytes);
     }
 
     private long creditBytes() {
@@ -142,6 +162,14 @@ final class SimBudgets {
         long bytes = batch.envelopes().stream().mapToLong(ByteString::size).sum();
         budgets.executed(peerKeys, bytes, clock.nowMicros());
         refundedBytes += bytes + REFUND_BYTES_PER_REPLICA * group.replicaCount();
+    }
+
+    private Sender sender(int peer) {
+        return new Sender(peer, key(peer));
+    }
+
+    private boolean isReplaced(Sender sender) {
+        return !sender.key().equals(key(sender.replicaId()));
     }
 
     private ClientId key(int peer) {

@@ -122,6 +122,7 @@ final class SimGroup {
             network.setCarrier(connections);
         }
         network.watch(log::passed);
+        network.setKeys(node -> isReplica(node) ? identities.replica(node).id() : node);
         network.setDepartures(from -> isReplica(from) ? replicas.get(from).spentMicros() : 0);
         boots = shape.deployment().pollsBoots() ? Optional.of(new GroupBoots(this)) : Optional.empty();
         setting = identities.setting(

@@ -277,7 +277,7 @@ final class SimReplica {
 
     /** Queues a frame from another node. It waits while its sender is paused. */
     void offer(int from, Runnable frame) {
-        offer(() -> budgets.read(from, frame));
+        offer(budgets.arrived(from, frame));
     }
 
     CostModel costs() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.random.RandomStream;
@@ -85,14 +86,18 @@ public final class SimNetwork<M> {
 
     private record Link(int from, int to) {}
 
+    /** A message, with the key under which its sender has sent it. */
+    private record Frame<M>(Object key, M message) {}
+
     private final RandomStream random;
     private final List<Receiver<M>> receivers = new ArrayList<>();
     private final List<Tap<M>> taps = new ArrayList<>();
     private final Corruption<M> corruption;
-    private final Map<Link, ArrayDeque<M>> clogged = new HashMap<>(); // never iterated
+    private final Map<Link, ArrayDeque<Frame<M>>> clogged = new HashMap<>(); // never iterated
     private final Set<Link> damaged = new HashSet<>(); // never iterated
     private Wire<M> wire = (from, to, message) -> {};
     private IntToLongFunction departureMicros = from -> 0;
+    private IntFunction<Object> keys = node -> node;
     private LinkPolicy policy = LinkPolicy.RELIABLE;
     private Reachability reachability = (from, to) -> true;
     private Carrier<M> carrier;
@@ -131,6 +136,11 @@ public final class SimNetwork<M> {
         departureMicros = micros;
     }
 
+    /** Sets the present key of each node. As over TLS, a message is lost if its sender's key changes before it arrives. */
+    public void setKeys(IntFunction<Object> keyOfNode) {
+        keys = keyOfNode;
+    }
+
     /** Whether no partition lies between two nodes, in this direction. */
     public boolean reaches(int from, int to) {
         return reachability.reaches(from, to);
@@ -156,7 +166,7 @@ public final class SimNetwork<M> {
     /** Delivers the messages that were held back, and opens the link. */
     public void unclog(int from, int to) {
         Optional.ofNullable(clogged.remove(new Link(from, to)))
-                .ifPresent(waiting -> waiting.forEach(message -> deliver(from, to, message)));
+                .ifPresent(waiting -> waiting.forEach(frame -> deliver(from, to, frame)));
     }
 
     public long lost() {
@@ -187,39 +197,44 @@ public final class SimNetwork<M> {
             lost++;
             return;
         }
-        Optional<ArrayDeque<M>> waiting = waitingIn(from, to);
+        Frame<M> frame = new Frame<>(keys.apply(from), message);
+        Optional<ArrayDeque<Frame<M>>> waiting = waitingIn(from, to);
         if (waiting.isPresent()) {
-            waiting.get().add(message);
+            waiting.get().add(frame);
             return;
         }
-        deliver(from, to, message);
+        deliver(from, to, frame);
         if (happensWithProbability(policy.duplicationPpm())) {
             duplicated++;
-            deliver(from, to, message);
+            deliver(from, to, frame);
         }
     }
 
-    private Optional<ArrayDeque<M>> waitingIn(int from, int to) {
+    private Optional<ArrayDeque<Frame<M>>> waitingIn(int from, int to) {
         return clogged.isEmpty() ? Optional.empty() : Optional.ofNullable(clogged.get(new Link(from, to)));
     }
 
-    private void deliver(int from, int to, M message) {
+    private void deliver(int from, int to, Frame<M> frame) {
         long delayMicros = policy.delayLeastMicros() + random.exponential(policy.delayMeanMicros());
         Trip trip = new Trip(from, to, departureMicros.applyAsLong(from), delayMicros);
         if (happensWithProbability(policy.corruptionPpm())) {
             corrupted++;
             damaged.add(new Link(from, to));
-            corruption.corrupt(message, random).ifPresent(changed -> {
+            corruption.corrupt(frame.message(), random).ifPresent(changed -> {
                 wire.passes(from, to, changed);
-                arrive(trip, changed);
+                arrive(trip, new Frame<>(frame.key(), changed));
             });
         } else {
-            arrive(trip, message);
+            arrive(trip, frame);
         }
     }
 
-    private void arrive(Trip trip, M message) {
-        carrier.carry(trip, message, () -> taps.get(trip.to()).receive(trip.from(), message));
+    private void arrive(Trip trip, Frame<M> frame) {
+        carrier.carry(trip, frame.message(), () -> {
+            if (frame.key().equals(keys.apply(trip.from()))) {
+                taps.get(trip.to()).receive(trip.from(), frame.message());
+            }
+        });
     }
 
     /** Brings a message to a node, past links and its tap. */
