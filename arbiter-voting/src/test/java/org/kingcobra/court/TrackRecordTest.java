@@ -12,6 +12,7 @@ import static org.kingcobra.court.Hearings.vote;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import java.io.IOException;
@@ -207,15 +208,26 @@ class TrackRecordTest {
         assertTrue(Files.readString(Path.of("../docs/explanation/court.md")).contains(text), text);
     }
 
-    /** The added voter changes some verdicts. All the real voters that are named are wrong more often than right. */
+    /** The added voter changes some verdicts. Each real voter that is named is right in under 60 % of its votes. */
     @Test
     @Tag("nightly")
     void voterThatAlwaysSaysYesIsNamedAmongRealJudges() throws IOException {
-        Hearings hearings = heard(realVotes("vote").stream()
+        List<List<Boolean>> cases = realVotes("vote");
+        List<List<Boolean>> truths = realVotes("truth");
+        Hearings hearings = heard(cases.stream()
                 .map(votes -> Stream.concat(Stream.of(true), votes.stream()).toList())
                 .toList());
 
-        assertEquals(Set.of(0, 4, 6, 10, 14, 21, 23), Set.copyOf(hearings.named()));
+        Set<Integer> realVoters = Set.of(3, 4, 6, 7, 10, 14, 21, 23, 34);
+        assertEquals(Sets.union(Set.of(0), realVoters), Set.copyOf(hearings.named()));
+        for (int voter : realVoters) {
+            long right = IntStream.range(0, cases.size())
+                    .filter(item -> cases.get(item)
+                            .get(voter - 1)
+                            .equals(truths.get(item).get(voter - 1)))
+                    .count();
+            assertTrue(100 * right < 60L * cases.size(), "voter " + voter + " is right " + right + " times");
+        }
     }
 
     /** Each of 39 people judged 108 pictures (Welinder and others, NIPS 2010). Each picture is a case before the whole roll. */
