@@ -94,7 +94,7 @@ final class CaseProcedure {
     private long open(Claim claim, Invocation call) {
         CourtCase open = CourtCase.of(claim, claim.terms().responseTime(), call.now());
         fees.collectFirst(open, claim.terms().feePerSeat(), call);
-        cases.add(claim, open, panels.seatsMin(open.matter(), call), call);
+        cases.add(claim, open, panels.opening(open.matter()), call);
         return open.number();
     }
 

@@ -13,13 +13,15 @@ import org.kingcobra.bft.model.Digest;
  * The arbiters who were selected to decide a case, and their votes so far.
  *
  * @param rollSize the number of arbiters who were eligible for selection, or the number of seats if that is larger
+ * @param corruptMax how many of them the error assumes to be corrupt. It is the assumed share of the whole roll,
+ *     because the arbiters who could not sit may all be honest. It is at most {@code rollSize}
  * @param seats the size of the panel. A seat without a ballot is vacant, and counts against a majority
  * @param errorMillionths the probability of a wrong majority under the court's {@link PanelAssumptions}, in millionths,
  *     rounded up
  * @param ballots the arbiters' ballots, in the order of their selection
  */
 @API(status = API.Status.STABLE)
-public record Panel(int rollSize, int seats, int errorMillionths, List<Ballot> ballots) {
+public record Panel(int rollSize, int corruptMax, int seats, int errorMillionths, List<Ballot> ballots) {
     private static final ByteString SEAL_DOMAIN = ByteString.copyFromUtf8("kingcobra sealed vote 1");
     private static final ByteString LOT_DOMAIN = ByteString.copyFromUtf8("kingcobra panel lot 1");
 
@@ -127,6 +129,7 @@ public record Panel(int rollSize, int seats, int errorMillionths, List<Ballot> b
     Panel with(Ballot changed) {
         return new Panel(
                 rollSize,
+                corruptMax,
                 seats,
                 errorMillionths,
                 ballots.stream()

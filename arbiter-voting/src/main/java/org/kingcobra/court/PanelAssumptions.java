@@ -13,8 +13,8 @@ import org.kingcobra.bft.model.Rational;
  * <p>In this model, corrupt arbiters always vote wrongly, while honest arbiters always vote and make independent
  * mistakes. Real judges tend to fail on the same cases, so the true error rate can be several times higher.
  *
- * @param corruptPermille the share of all arbiters that is corrupt, in thousandths, below 500. The resulting count is
- *     rounded down
+ * @param corruptPermille the share of the whole roll that is corrupt, in thousandths, below 500. The resulting count is
+ *     rounded down. It does not fall when some arbiters cannot sit on a panel
  * @param honestErrorPermille the probability that an honest vote is wrong, in thousandths, below 500
  */
 @API(status = API.Status.STABLE)
@@ -47,18 +47,33 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     }
 
     /**
-     * The exact probability that a majority of the seats votes wrongly. The corrupt seats are hypergeometric, and the
-     * wrong honest votes are binomial.
+     * The {@linkplain #error(int, int, int) error} of a panel if the whole roll is eligible.
      *
-     * @param rollSize the number of eligible arbiters
+     * @param rollSize the number of enrolled arbiters
      * @param seats the size of the panel
      * @return a probability from 0 to 1
      * @throws IllegalArgumentException unless the seats are from 0 to the size of the roll
      */
     @API(status = API.Status.EXPERIMENTAL)
     public Rational error(int rollSize, int seats) {
+        return error(rollSize, corrupt(rollSize), seats);
+    }
+
+    /**
+     * The exact probability that a majority of the seats votes wrongly. The corrupt seats are hypergeometric, and the
+     * wrong honest votes are binomial.
+     *
+     * @param rollSize the number of eligible arbiters
+     * @param corrupt how many of them are corrupt, such as {@link Panel#corruptMax}
+     * @param seats the size of the panel
+     * @return a probability from 0 to 1
+     * @throws IllegalArgumentException unless the corrupt arbiters and the seats are each from 0 to {@code rollSize}
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public Rational error(int rollSize, int corrupt, int seats) {
         checkArgument(seats >= 0 && seats <= rollSize, "expected 0 to %s seats, got %s", rollSize, seats);
-        int corrupt = corrupt(rollSize);
+        checkArgument(
+                corrupt >= 0 && corrupt <= rollSize, "expected 0 to %s corrupt arbiters, got %s", rollSize, corrupt);
         int majority = seats / 2 + 1;
         BigInteger sum = BigInteger.ZERO;
         for (int k = Math.max(0, seats - (rollSize - corrupt)); k <= Math.min(seats, corrupt); k++) {
@@ -92,12 +107,16 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     /**
      * The least odd number of seats with an error of at most 0.1 %. It is the whole roll if none up to 151 will do.
      *
-     * @param rollSize the number of eligible arbiters
-     * @return the size of an appeal panel
+     * @param rollSize the number of enrolled arbiters
+     * @return the size of an appeal panel if all of them are eligible
      */
     public int appealSeats(int rollSize) {
+        return appealSeats(rollSize, corrupt(rollSize));
+    }
+
+    int appealSeats(int rollSize, int corrupt) {
         for (int seats = 1; seats <= Math.min(rollSize, APPEAL_SEATS_MAX); seats += 2) {
-            if (error(rollSize, seats).compareTo(APPEAL_ERROR_MAX) <= 0) {
+            if (error(rollSize, corrupt, seats).compareTo(APPEAL_ERROR_MAX) <= 0) {
                 return seats;
             }
         }

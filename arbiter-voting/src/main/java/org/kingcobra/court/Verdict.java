@@ -251,9 +251,14 @@ public record Verdict(
     }
 
     private static String error(Decision decision) {
-        return " Such a panel errs in at most "
-                + percent(decision.panels.get(decision.panels.size() - 1).errorMillionths()) + " of its cases, if "
-                + decision.assumptions + ".";
+        Panel panel = decision.panels.get(decision.panels.size() - 1);
+        return " Such a panel errs in at most " + percent(panel.errorMillionths()) + " of its cases, if "
+                + decision.assumptions + ". That allows for " + count(panel.corruptMax(), "corrupt arbiter") + " among "
+                + count(panel.rollSize(), "candidate") + ".";
+    }
+
+    private static String count(int number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
     }
 
     /** Formats a share as a percentage with three digits, rounded up. */

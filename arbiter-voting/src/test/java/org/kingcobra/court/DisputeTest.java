@@ -111,7 +111,8 @@ class DisputeTest {
         assertEquals(Standing.GOOD, seller.record().standing());
         assertEquals(
                 "The claim of poor goods (goods) is upheld: 5 of 5 arbiters uphold it, and 0 reject it. Such a panel errs in at most 1.41 %"
-                        + " of its cases, if at most 25 % of the roll are corrupt, and honest arbiters err independently in 5 % of their votes.",
+                        + " of its cases, if at most 25 % of the roll are corrupt, and honest arbiters err independently in 5 % of their votes."
+                        + " That allows for 1 corrupt arbiter among 5 candidates.",
                 court.verdict(number).explanation());
     }
 
@@ -393,7 +394,7 @@ class DisputeTest {
         for (Vote vote : List.of(Vote.UPHOLD, Vote.REJECT)) {
             Panel.Ballot voted = new Panel.Ballot(buyer.key, Optional.empty(), Optional.of(vote));
             Panel.Ballot silent = new Panel.Ballot(seller.key, Optional.empty(), Optional.empty());
-            assertEquals(Optional.empty(), new Panel(2, 2, 0, List.of(voted, silent)).outcome());
+            assertEquals(Optional.empty(), new Panel(2, 0, 2, 0, List.of(voted, silent)).outcome());
         }
     }
 

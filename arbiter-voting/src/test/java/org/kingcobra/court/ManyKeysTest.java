@@ -15,14 +15,12 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Contest;
-import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.Join;
@@ -178,17 +176,6 @@ class ManyKeysTest {
         authority.call(new Enrol(market.client("bob 1").id()));
         Panel panel = panelAgainst(accused);
         assertEquals(List.of(5, 1), List.of(panel.seats(), panel.ballots().size()));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"2, false", "1, true"})
-    void arbiterOfALitigantsPartyIsSkippedIfTwoOthersRemain(int others, boolean sits) {
-        Client authority = market.client("judge");
-        Client accused = market.client("sam");
-        Client arbiter = market.client("sam 1");
-        authority.call(new Enrol(arbiter.id()));
-        PartyMarket.ARBITERS.stream().skip(others).forEach(name -> authority.call(new Dismiss(CourtFixture.key(name))));
-        assertEquals(sits, panelAgainst(accused).ballot(arbiter.id()).isPresent());
     }
 
     @Test

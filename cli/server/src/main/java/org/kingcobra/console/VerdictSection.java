@@ -247,10 +247,11 @@ final class VerdictSection {
         if (decision.outcome() != Verdict.Outcome.UPHELD && decision.outcome() != Verdict.Outcome.REJECTED) {
             return "No error is stated, because no panel has decided.";
         }
-        BigDecimal percent =
-                BigDecimal.valueOf(lastPanel(decision).errorMillionths(), 4).round(new MathContext(3, RoundingMode.UP));
+        Panel panel = lastPanel(decision);
+        BigDecimal percent = BigDecimal.valueOf(panel.errorMillionths(), 4).round(new MathContext(3, RoundingMode.UP));
         return "Such a panel errs in at most " + percent.stripTrailingZeros().toPlainString() + " % of its cases, if "
-                + decision.assumptions() + ". This is not the probability of guilt.";
+                + decision.assumptions() + ". That allows for " + Html.count(panel.corruptMax(), "corrupt arbiter")
+                + " among " + Html.count(panel.rollSize(), "candidate") + ". This is not the probability of guilt.";
     }
 
     private Html votes(Panel panel) {

@@ -281,6 +281,18 @@ final class ServiceBugs {
                         "the lot may fall on the seller",
                         new Edit(COURT + "Members", " && !key.equals(matter.accused())", "")),
                 bug(
+                        "litigant-picks-its-judges",
+                        "the arbiters of a litigant's party may not sit, so it removes honest ones by signing up there",
+                        new Edit(
+                                COURT + "Members",
+                                "!sentences.contains(key) && call.isServed(key)",
+                                "!sentences.contains(key) && call.isServed(key) && (call.ownerOf(key).isEmpty()"
+                                        + " || matter.sides().stream().map(call::ownerOf).noneMatch(call.ownerOf(key)::equals))")),
+                bug(
+                        "absent-arbiters-lower-the-error",
+                        "a panel's error applies the corrupt share only to the arbiters that can sit",
+                        new Edit(COURT + "Panels", "Math.min(size, corruptMax)", "assumptions.corrupt(size)")),
+                bug(
                         "seal-does-not-bind",
                         "an arbiter may reveal another vote than the one that it has sealed",
                         new Edit(

@@ -19,7 +19,7 @@ import org.kingcobra.sim.scenario.Scenario;
 public final class CommerceWorkload extends StandaloneWorkload {
     public static final String NAME = "commerce";
 
-    private static final List<String> PARTIES = List.of("acme", "bolt", "cedar", "delta");
+    static final List<String> PARTIES = List.of("acme", "bolt", "cedar", "delta");
     static final String HOSTILE = "delta";
 
     /** A second of an attack has the commands of several steps. */

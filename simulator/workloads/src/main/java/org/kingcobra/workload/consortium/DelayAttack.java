@@ -1,5 +1,6 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 import static org.kingcobra.sim.check.InvariantId.NO_GAIN_BY_DELAY;
 
 import com.google.common.collect.ArrayListMultimap;
@@ -26,6 +27,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
@@ -41,7 +43,9 @@ import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.OfferSplit;
 import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.Panel;
 import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.fusion.service.ChannelRules;
@@ -69,13 +73,15 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.DisputingService;
 import org.kingcobra.workload.market.DisputingService.ClaimSettled;
 import org.kingcobra.workload.market.DisputingService.Complain;
+import org.kingcobra.workload.market.StatedError;
 
 /**
  * Checks {@code no-gain-by-delay}: an honest participant that acts within its running time gets what the rules promise.
  *
  * <p>Honest keys buy, sell, claim and measure, often in the last second that they have. A hostile party stages disputes,
- * floods timers, and stops the group just when one of them must act. The arbiters judge correctly, but they are slow. All
- * take breaks, and a minority never comes.
+ * floods timers, and stops the group just when one of them must act. Its litigants sign up at any party, and it has up to
+ * a quarter of the arbiters. The other arbiters judge correctly, but they are slow and take breaks. Some never come, but
+ * together with the corrupt ones they are a minority.
  *
  * <p>This class predicts no state. It lists the promises, and counts running time itself: one second for each {@link #tick},
  * and nothing for an outage.
@@ -129,9 +135,12 @@ final class DelayAttack {
     private final Identity gateway = ServiceHarness.identity(HONEST);
     private final Identity opponent = ServiceHarness.identity(CommerceWorkload.HOSTILE);
     private final List<SlowArbiter> arbiters = new ArrayList<>();
+    private final List<Identity> corruptArbiters = new ArrayList<>();
+    private final Set<ClientId> servedArbiters = new TreeSet<>();
     private final List<Promise> promises = new ArrayList<>();
     private final ListMultimap<Long, Runnable> plansBySecond = ArrayListMultimap.create();
     private final Set<Long> upheldClaims = new TreeSet<>();
+    private int enrolled;
     private long second;
     private long cases;
 
@@ -175,22 +184,35 @@ final class DelayAttack {
         while (!promises.isEmpty() || !plansBySecond.isEmpty()) {
             tick(seconds + 2 * cases * JUDGE_SECONDS_MAX + CASE_PERIODS_MAX * PERIOD_SECONDS);
         }
-        var unusedAsItReportsExceptions = group.takeEvents();
+        for (ServiceHarness.TopicEvent event : group.takeEvents()) {
+            if (CommerceOracle.decode(event.topic(), event.payload()).orElse(event) instanceof Verdict verdict
+                    && verdict.ground() instanceof Verdict.Decision decision) {
+                decision.panels().forEach(panel -> checkDraw(decision, panel));
+            }
+        }
+    }
+
+    /** Only the litigants are excluded from a panel, and its error holds for the corrupt share of the whole roll. */
+    private void checkDraw(Verdict.Decision decision, Panel panel) {
+        Set<ClientId> eligible = new TreeSet<>(servedArbiters);
+        eligible.remove(decision.matter().claimant());
+        eligible.remove(decision.matter().accused());
+        InvariantViolationException.unless(
+                panel.rollSize() == Math.max(eligible.size(), panel.seats())
+                        && panel.ballots().size() == Math.min(eligible.size(), panel.seats())
+                        && panel.ballots().stream().allMatch(ballot -> eligible.contains(ballot.arbiter())),
+                NO_FALSE_ACCUSATION,
+                "%s arbiters are eligible, but a panel has %s of %s",
+                eligible.size(),
+                panel.ballots().size(),
+                panel.rollSize());
+        Optional<String> fault = StatedError.fault(panel, decision.assumptions(), enrolled);
+        InvariantViolationException.unless(fault.isEmpty(), NO_FALSE_ACCUSATION, "%s", fault.orElse(""));
     }
 
     private void open() {
         group.advanceByClock(Duration.ofDays(1));
-        Judge judge = matter ->
-                matter.reply().orElse(matter.request()).toStringUtf8().equals(GOOD) ? Vote.REJECT : Vote.UPHOLD;
-        int enrolled = 3 + random.below(6);
-        int absent = random.below((enrolled + 1) / 2);
-        for (int i = 0; i < enrolled; i++) {
-            Identity key = newKey(NEUTRAL);
-            demand(bank, new Enrol(key.id()));
-            if (i >= absent) {
-                arbiters.add(new SlowArbiter(group.client(key), key, judge, 1 + random.below(JUDGE_SECONDS_MAX)));
-            }
-        }
+        enrolArbiters();
         demand(bank, new MintAmount(FUNDS, opponent.id()));
         demand(
                 bank,
@@ -202,6 +224,36 @@ final class DelayAttack {
                 upheldClaims.add(settled.caseNumber());
             }
         });
+    }
+
+    private void enrolArbiters() {
+        Judge honest = matter ->
+                matter.reply().orElse(matter.request()).toStringUtf8().equals(GOOD) ? Vote.REJECT : Vote.UPHOLD;
+        Judge corrupt = matter -> honest.judge(matter) == Vote.UPHOLD ? Vote.REJECT : Vote.UPHOLD;
+        enrolled = 3 + random.below(6);
+        int faulty = random.below((enrolled + 1) / 2);
+        for (int i = 0; i < enrolled; i++) {
+            boolean isCorrupt = i < Math.min(faulty, enrolled / 4);
+            String party = isCorrupt ? CommerceWorkload.HOSTILE : random.pick(List.of(HONEST, NEUTRAL));
+            Identity key = newKey(party);
+            demand(bank, new Enrol(key.id()));
+            servedArbiters.add(key.id());
+            if (isCorrupt) {
+                corruptArbiters.add(key);
+            }
+            if (isCorrupt || i >= faulty) {
+                Judge judge = isCorrupt ? corrupt : honest;
+                arbiters.add(new SlowArbiter(group.client(key), key, judge, 1 + random.below(JUDGE_SECONDS_MAX)));
+            } else if (random.below(2) == 0) {
+                group.callAs(party, new RevokeClient(key.id())).orThrow();
+                servedArbiters.remove(key.id());
+            }
+        }
+    }
+
+    /** The party at which a hostile litigant signs up. */
+    private String anyParty() {
+        return random.pick(CommerceWorkload.PARTIES);
     }
 
     private void tick(long verdictsDueSecond) {
@@ -224,7 +276,7 @@ final class DelayAttack {
 
     private void buyJunk() {
         Identity buyer = newKey(HONEST);
-        Identity seller = newSeller(CommerceWorkload.HOSTILE);
+        Identity seller = newSeller(anyParty());
         RequestId order = demand(buyer, orderFrom(seller)).request();
         group.client(seller).call(new Deliver(order, JUNK));
         maybeStopGroup();
@@ -236,7 +288,7 @@ final class DelayAttack {
 
     private void sell() {
         Identity seller = newSeller(HONEST);
-        Identity buyer = newKey(CommerceWorkload.HOSTILE);
+        Identity buyer = newKey(anyParty());
         long before = balance(seller);
         BooleanSupplier isPaid = () -> balance(seller) >= before + PRICE;
         RequestId order = group.client(buyer).call(orderFrom(seller)).request();
@@ -278,7 +330,8 @@ final class DelayAttack {
 
     private void claim() {
         Identity claimant = newKey(HONEST);
-        Identity accused = newKey(CommerceWorkload.HOSTILE);
+        Identity accused =
+                corruptArbiters.isEmpty() || random.below(2) == 0 ? newKey(anyParty()) : random.pick(corruptArbiters);
         long number = demand(claimant, new Complain(accused.id(), ByteString.copyFromUtf8(JUNK)));
         promiseVerdict(number, "a true claim is not upheld", claimant, accused, () -> upheldClaims.contains(number));
     }

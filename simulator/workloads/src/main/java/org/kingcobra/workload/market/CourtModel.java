@@ -265,7 +265,11 @@ final class CourtModel {
             trade.outcome = Optional.of(countsAs(decision));
             trade.buyerPercent = decision.claimantPercent();
         });
-        decision.panels().forEach(panel -> checkVotes(number, decision.matter(), panel));
+        for (Panel panel : decision.panels()) {
+            checkVotes(number, decision.matter(), panel);
+            StatedError.fault(panel, decision.assumptions(), panel.ballots().size())
+                    .ifPresent(this::miscounted);
+        }
         tally.decided(decision);
         boolean isWhole = decision.claimantPercent() == (decision.outcome().isForClaimant() ? WHOLE_PERCENT : 0);
         if (!hasGround(number, decision) || isWhole == (decision.outcome() == Outcome.SPLIT)) {
