@@ -3,12 +3,12 @@ import type { AnswerOf, EventOf, Events, RequestOf, Requests } from "./api.js";
 import { type Bytes, fromHex, hex, long, sha256, sized, textOf } from "./bytes.js";
 import { type Type, decode, encode, record } from "./codec.js";
 import type { Operation, RequestId, Signer } from "./envelope.js";
-import { ASK_TIME, EXECUTE_ONCE, named, once, orderedRead } from "./envelope.js";
+import { ASK_TIME, EXECUTE_ONCE, NotSentError, named, once, orderedRead, signWith } from "./envelope.js";
 import { Gateway, pause } from "./gateway.js";
 import { type Proven, REPLY, type Reply } from "./receipt.js";
 import { type Trust, entryOf, typesOf } from "./trust.js";
 
-export { type RequestId, type Signer, signerFromPem, signerOf } from "./envelope.js";
+export { NotSentError, type RequestId, type Signer, signerFromPem, signerOf } from "./envelope.js";
 export { GatewayError } from "./gateway.js";
 export { InvalidReceiptError } from "./receipt.js";
 export type { Trust } from "./trust.js";
@@ -63,7 +63,7 @@ export interface ClientOptions {
   gateway: string;
   trust: Trust;
   signer: Signer;
-  /** How long a request is repeated. The default is a minute. */
+  /** How long a request is repeated, not counting the wait for its first signature. The default is a minute. */
   timeoutMillis?: number;
 }
 
@@ -155,6 +155,8 @@ export class Client<Paths = unknown> {
       throw new TypeError("expected as trust the parsed JSON that 'kingcobra trust' prints");
     } else if (typeof signer?.sign !== "function") {
       throw new TypeError("expected a signer: await signerOf or signerFromPem");
+    } else if (!/^[0-9a-f]{64}$/i.test(signer.id)) {
+      throw new TypeError(`expected as the signer's id an Ed25519 key of 64 hexadecimal digits, got ${signer.id}`);
     } else if (!(timeoutMillis > 0)) {
       throw new TypeError(`expected a positive timeoutMillis, got ${timeoutMillis}`);
     }
@@ -200,6 +202,9 @@ export class Client<Paths = unknown> {
       const { reply, file } = await this.#order(operation);
       this.#requireDone(reply, false, file);
     } catch (failure) {
+      if (failure instanceof NotSentError) {
+        throw failure;
+      }
       // If the answer was lost, only the new key can learn the outcome.
       const ids = await Promise.all([next.id(), next.#clientOf(this.#signer.id)]).catch(() => undefined);
       if (!ids || ids[0] !== ids[1]) {
@@ -211,7 +216,7 @@ export class Client<Paths = unknown> {
 
   /**
    * Sends a command or a query. A command takes effect at most once.
-   * Throws a RefusedError, a MoreApprovalsNeededError or a NoAnswerError.
+   * Throws a RefusedError, a MoreApprovalsNeededError, a NotSentError or a NoAnswerError.
    */
   async call<Name extends keyof Requests<Paths> & string>(
     name: Name,
@@ -286,7 +291,7 @@ export class Client<Paths = unknown> {
   }
 
   async #sign(purpose: string, ...parts: Bytes[]): Promise<string> {
-    return hex(await this.#signer.sign(await sha256(sized(purpose), fromHex(this.#trust.group), ...parts)));
+    return hex(await signWith(this.#signer, await sha256(sized(purpose), fromHex(this.#trust.group), ...parts)));
   }
 
   async #read(query: Operation): Promise<Proven> {
@@ -303,7 +308,9 @@ export class Client<Paths = unknown> {
       throw new TypeError("expected as request id the object of 'await client.requestId()'");
     }
     const requestId = given ?? (await this.requestId());
-    const { reply: outer, party, file } = await this.#order(once(command, requestId), requestId);
+    const { reply: outer, party, file } = await this.#order(once(command, requestId), requestId).catch(failure => {
+      throw given && failure instanceof NotSentError ? new NotSentError(failure.cause, given) : failure;
+    });
     this.#requireDone(outer, false, file, requestId);
     const { reply, isFinal, batch, agreedTimeMicros } = decode(OUTCOME, outer.result);
     this.#requireDone(reply, isFinal, file, requestId);
@@ -316,7 +323,7 @@ export class Client<Paths = unknown> {
       this.#time = { micros: Math.max(this.#time.micros, proven.agreedTimeMicros), readAt: Date.now() };
       return proven;
     } catch (cause) {
-      throw new NoAnswerError(cause, requestId);
+      throw cause instanceof NotSentError ? cause : new NoAnswerError(cause, requestId);
     }
   }
 

@@ -2,15 +2,48 @@
 import { type Bytes, concat, fromHex, hex, sha256, sized } from "./bytes.js";
 import { encode, record } from "./codec.js";
 
-/** An Ed25519 key. It may stay in a vault. */
+/** An Ed25519 key. It may stay in a vault. A passkey is no signer, because it signs other bytes than those it is given. */
 export interface Signer {
   /** The public key, as 64 hexadecimal digits. If it has replaced another key, services know only `Client.id()`. */
   readonly id: string;
+  /** Returns the 64 bytes of the signature. If it throws, the call ends, and it is not asked again. */
   sign(message: Bytes): Promise<Bytes>;
 }
 
-/** The signer of a WebCrypto pair, whose private key need not be extractable. */
+/** The signer has refused or failed, so this call has not sent its request. `cause` is the signer's error. */
+export class NotSentError extends Error {
+  override name = "NotSentError";
+
+  constructor(
+    cause: unknown,
+    /** The request id that the caller has given, if any. */
+    readonly requestId?: RequestId,
+  ) {
+    const doubt = requestId ? " by this call, but an earlier call with its request id may take effect" : "";
+    super(`the signer has failed (${cause}): nothing was sent${doubt}`, { cause });
+  }
+}
+
+/** A valid signature, or a NotSentError. A gateway would refuse an invalid one, and nobody could believe that refusal. */
+export async function signWith(signer: Signer, message: Bytes): Promise<Bytes> {
+  try {
+    const signature = concat([await signer.sign(concat([message]))]);
+    const key = await crypto.subtle.importKey("raw", concat([fromHex(signer.id)]), "Ed25519", false, ["verify"]);
+    if (!(await crypto.subtle.verify("Ed25519", key, signature, concat([message])))) {
+      throw new TypeError("expected an Ed25519 signature of exactly the given bytes, by the key that the signer's id names");
+    }
+    return signature;
+  } catch (cause) {
+    throw new NotSentError(cause);
+  }
+}
+
+/** The signer of a WebCrypto pair, whose private key need not be extractable. Throws a TypeError unless it is an Ed25519 pair. */
 export async function signerOf(pair: CryptoKeyPair): Promise<Signer> {
+  const algorithm = pair?.privateKey?.algorithm?.name;
+  if (algorithm !== "Ed25519") {
+    throw new TypeError(`expected an Ed25519 key pair, got ${algorithm}: call crypto.subtle.generateKey with "Ed25519"`);
+  }
   return {
     id: hex(new Uint8Array(await crypto.subtle.exportKey("raw", pair.publicKey))),
     sign: async message => new Uint8Array(await crypto.subtle.sign("Ed25519", pair.privateKey, concat([message]))),
@@ -24,7 +57,9 @@ export async function signerFromPem(pem: string): Promise<Signer> {
     throw new TypeError("expected an Ed25519 key in PKCS #8 without a password, not in the format of OpenSSH: run openssl genpkey -algorithm ed25519");
   }
   const der = Uint8Array.from(atob(base64), character => character.charCodeAt(0));
-  const privateKey = await crypto.subtle.importKey("pkcs8", der, "Ed25519", true, ["sign"]);
+  const privateKey = await crypto.subtle.importKey("pkcs8", der, "Ed25519", true, ["sign"]).catch(cause => {
+    throw new TypeError(`expected an Ed25519 key (${cause}): run openssl genpkey -algorithm ed25519`, { cause });
+  });
   const { kty, crv, x } = await crypto.subtle.exportKey("jwk", privateKey);
   const publicKey = await crypto.subtle.importKey("jwk", { kty, crv, x }, "Ed25519", true, ["verify"]);
   return signerOf({ privateKey, publicKey });
@@ -96,5 +131,5 @@ export async function seal(
   const deadlineMicros = service === CORE ? 0 : agreedMicros + ENVELOPE_LIFETIME_MICROS;
   const fields = { group, client: signer.id, firstOperation: number, floor: number, operations: [operation], instance };
   const body = encode(BODY, { ...fields, repliers: "", deadlineMicros });
-  return encode(SIGNED, { body, signature: await signer.sign(await sha256(sized("kingcobra envelope 1"), body)) });
+  return encode(SIGNED, { body, signature: await signWith(signer, await sha256(sized("kingcobra envelope 1"), body)) });
 }

@@ -1,13 +1,13 @@
 // RelayVectorsTest writes the vectors with the Java library.
 import assert from "node:assert/strict";
-import { createHash, createPrivateKey, sign } from "node:crypto";
+import { createHash, createPrivateKey, generateKeyPairSync, sign } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import * as cbor from "cborg";
 import { concat, fromHex, hex, sha256 } from "../dist/bytes.js";
-import { Client } from "../dist/client.js";
+import { Client, NoAnswerError, NotSentError, signerOf } from "../dist/client.js";
 import { decode, encode, record } from "../dist/codec.js";
-import { ASK_TIME, named, once, orderedRead, seal, signerFromPem } from "../dist/envelope.js";
+import { ASK_TIME, EXECUTE_ONCE, named, once, orderedRead, seal, signerFromPem } from "../dist/envelope.js";
 import { InvalidReceiptError, ReceiptCheck, pagesOf, rootOf } from "../dist/receipt.js";
 import { entryOf, typesOf } from "../dist/trust.js";
 
@@ -70,6 +70,68 @@ test("envelopes are those of the Java library", async () => {
     const operation = requestId ? once(request, requestId) : name ? orderedRead(request) : ASK_TIME;
     assert.equal(hex(await seal(trust.group, signer, BigInt(instance), BigInt(number), operation, 0)), bytes);
   }
+});
+
+const DECLINED = new Error("the user has declined");
+const PAYMENT = vectors.envelopes.find(envelope => envelope.requestId);
+
+/** A client whose user approves this often, at a gateway that gives out numbers and answers each envelope with this status. */
+function approving(t, approvals, status = 503, approve = signer.sign) {
+  const counts = { asked: 0, sent: 0 };
+  t.mock.method(globalThis, "fetch", async (url, { method }) =>
+    method === "POST" ? (counts.sent++, new Response("", { status })) : new Response('{"operation":"1"}'));
+  const user = { id: signer.id, sign: message => (counts.asked++ < approvals ? approve(message) : Promise.reject(DECLINED)) };
+  const withIds = { ...trust, entries: [...trust.entries, { name: EXECUTE_ONCE }] };
+  return { counts, user, client: new Client({ gateway: "http://unused.invalid", trust: withIds, signer: user, timeoutMillis: 5_000 }) };
+}
+
+test("a signer's refusal ends each kind of call at once, and nothing was sent", async t => {
+  const id = t.mock.method(Client.prototype, "id", async () => signer.id);
+  for (const call of [
+    client => client.requestId(),
+    client => client.call(PAYMENT.name, PAYMENT.value),
+    client => client.consent("acme", "NONE"),
+    (client, user) => client.replaceKey(user),
+  ]) {
+    const { client, user, counts } = approving(t, 0);
+    await assert.rejects(call(client, user), { name: "NotSentError", cause: DECLINED, message: /nothing was sent$/ });
+    assert.deepEqual(counts, { asked: 1, sent: 0 });
+  }
+  assert.equal(id.mock.callCount(), 1, "no query about the outcome of a replacement that was not sent");
+});
+
+test("a refusal denies no attempt that may have been sent", async t => {
+  const requestId = { id: "order-1", firstSentMicros: 1 };
+  const { client, counts } = approving(t, 1);
+  const pay = () => client.call(PAYMENT.name, PAYMENT.value, requestId);
+  await assert.rejects(pay(), { name: "NoAnswerError", cause: DECLINED, requestId, message: /may take effect/ });
+  assert.deepEqual(counts, { asked: 2, sent: 1 });
+  await assert.rejects(pay(), { name: "NotSentError", requestId, message: /an earlier call/ });
+});
+
+test("the wait for a signature does not use up the timeout", async t => {
+  let now = 0;
+  t.mock.method(performance, "now", () => now);
+  const timeout = t.mock.method(AbortSignal, "timeout");
+  const { client, counts } = approving(t, 1, 400, message => {
+    now += 300_000;
+    timeout.mock.resetCalls();
+    return signer.sign(message);
+  });
+  await assert.rejects(client.requestId(), NoAnswerError);
+  assert.deepEqual([counts.sent, timeout.mock.calls.map(call => call.arguments[0])], [1, [5_000]]);
+});
+
+test("a key that is not Ed25519 is refused at once, and so is a signature of other bytes", async t => {
+  const wrongKey = { name: "TypeError", message: /Ed25519/ };
+  const pair = await crypto.subtle.generateKey({ name: "ECDSA", namedCurve: "P-256" }, false, ["sign", "verify"]);
+  await assert.rejects(signerOf(pair), wrongKey);
+  await assert.rejects(signerFromPem(generateKeyPairSync("ed448").privateKey.export({ type: "pkcs8", format: "pem" })), wrongKey);
+  assert.throws(() => new Client({ gateway: "http://unused.invalid", trust, signer: { ...signer, id: "04".repeat(65) } }), wrongKey);
+
+  const { client, counts } = approving(t, 9, 400, message => signer.sign(concat([[0], message])));
+  await assert.rejects(client.requestId(), NotSentError);
+  assert.deepEqual(counts, { asked: 1, sent: 0 });
 });
 
 const verify = (file, check = new ReceiptCheck(trust)) => check.verify(file, fromHex(vectors.envelopes[0].bytes));
