@@ -90,7 +90,7 @@ final class LossyClient implements UntypedClient, VirtualTime {
         this.direct = harness.client(identity);
         this.self = new ClientInstance(identity.id(), harness.newInstance());
         this.signer = new EnvelopeSigner(direct.groupId(), identity, self.id());
-        this.portal = harness.portal(this, ~self.id());
+        this.portal = harness.portal(this);
         this.timeoutMicros = faults.settings().timeoutMicros();
         this.nextNumber = Limits.freshOperation(harness.sequence());
     }

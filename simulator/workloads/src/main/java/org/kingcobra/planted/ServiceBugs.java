@@ -75,8 +75,19 @@ final class ServiceBugs {
                                 "sessions.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()), party);")),
                 bug(
                         "portal-repeats-a-command",
-                        "a command that a user has signed for a portal does not spend its number",
-                        in("execution.BatchExecution", "user.spendNumber(sessions, party)", "user.id()")),
+                        "a command that a user has signed for a portal does not spend its id",
+                        in("execution.BatchExecution", "user.spendId(env.state());", "")),
+                bug(
+                        "displaced-id-is-forgotten",
+                        "a portal can repeat a command whose id later commands of its user have displaced",
+                        in("execution.UserCommandIds", "return mayBeDisplaced || ", "return ")),
+                bug(
+                        "users-share-their-ids",
+                        "the commands of other users displace the id of a user who signs slowly",
+                        in(
+                                "execution.UserCommandIds",
+                                "return parties.clientOf(command.client());",
+                                "return ClientId.AUTHORITY;")),
                 bug(
                         "each-service-catches-up-by-itself",
                         "overdue work runs service by service, not in the order of its due times",

@@ -51,14 +51,11 @@ class ConsortiumWorkloadTest {
         assertEquals(Set.of(), notInjected);
     }
 
-    /**
-     * The first seed draws a large state, which is slow to erase and leaves little storage for a siege. In the second, a
-     * portal sends a number that only the batches of a lost group had made possible.
-     */
+    /** This seed draws a large state, which is slow to erase and leaves little storage for a siege. */
     @ParameterizedTest
-    @ValueSource(longs = {-8615238413174893983L, -1468079969596964210L})
+    @ValueSource(longs = -8615238413174893983L)
     @Tag("nightly")
-    void theChecksAllowForALargeStateAndForLostBatches(long seed) {
+    void theChecksAllowForALargeState(long seed) {
         Scenario scenario = scenarioOf(seed);
         assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
     }

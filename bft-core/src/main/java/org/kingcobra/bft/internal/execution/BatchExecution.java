@@ -99,7 +99,6 @@ final class BatchExecution {
         session.raiseFloor(envelope.floor());
         boolean isSignersCost = execute(envelope, party, session);
         sessions.close(session);
-        users.values().forEach(user -> user.spendNumber(sessions, party));
         users.clear();
         return isSignersCost;
     }
@@ -205,11 +204,14 @@ final class BatchExecution {
                 : env.state().parties.ownerOf(user.id().client()).orElse("");
     }
 
+    /** Reports an operation that has its final reply. If a user has signed it, its id is spent, also by a refusal. */
     private Reply reported(Envelope envelope, int index, Reply reply) {
         UserRequest user = users.isEmpty() ? null : users.get(index);
         if (EnvelopeExecution.isPutOff(reply)) {
             users.remove(index);
         } else if (user != null) {
+            user.spendId(env.state());
+            env.journal().commit();
             listener.executed(user.id(), user.operation(), reply);
         } else {
             listener.executed(envelope.operationId(index), envelope.operations().get(index), reply);
@@ -246,7 +248,7 @@ final class BatchExecution {
         }
         return env.commands()
                 .verify(envelope.client(), operation)
-                .map(user -> user.refusal(env.state(), sequence, users.values()).orElseGet(() -> {
+                .map(user -> user.refusal(env.state()).orElseGet(() -> {
                     users.put(index, user);
                     return execute(envelope, index, user.id(), user.operation());
                 }))

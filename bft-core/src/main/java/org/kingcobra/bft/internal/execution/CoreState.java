@@ -56,6 +56,7 @@ final class CoreState {
     final PermitTable permits;
     final PartyKeys parties;
     final PermittedClients permitted;
+    final UserCommandIds userCommands;
     final FormerPartyCleanup sweeps;
     final Erasure erasure;
     final Approvals approvals;
@@ -87,6 +88,7 @@ final class CoreState {
         permits = new PermitTable(space);
         parties = new PartyKeys(governed, configurations, permits);
         permitted = new PermittedClients(governed, configurations, parties, permits);
+        userCommands = new UserCommandIds(space, parties, permits.quota());
         sweeps = new FormerPartyCleanup(governed, parties);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
@@ -121,6 +123,7 @@ final class CoreState {
         permits.inherit(old.permits);
         parties.inherit(old.parties);
         permitted.inherit(old.permitted);
+        userCommands.inherit(old.userCommands);
         sweeps.inherit(old.sweeps);
         approvals.inherit(old.approvals);
         versions.inherit(old.versions);
@@ -138,6 +141,7 @@ final class CoreState {
         long sequence = batch.sequence();
         space.work().start(Long.MAX_VALUE);
         convictions.batches.add(batch);
+        userCommands.expire(time.get().nowMicros());
         Memberships now = memberships.get();
         if (now.last().configuredAt() == sequence) {
             sanctions.countConfirmations();

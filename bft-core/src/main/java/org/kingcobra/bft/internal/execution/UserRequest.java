@@ -3,23 +3,18 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
-import org.kingcobra.bft.internal.execution.session.ClientSession;
-import org.kingcobra.bft.internal.execution.session.ClientTable;
-import org.kingcobra.bft.internal.execution.session.EnvelopeExecution;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.OperationId;
@@ -31,8 +26,8 @@ import org.kingcobra.bft.model.SignatureCheck;
  * <p>It is an envelope of one operation. In place of the group's id, it names a digest of that id and the portal's key. So no other
  * sender can use it, and it is not valid by itself.
  *
- * <p>A command has a number in a second session of the portal, which all its users share. So it runs at most once, and a user needs no
- * session. An unordered query cannot spend a number, and has a short deadline instead.
+ * <p>A command has an id in place of an instance. {@link UserCommandIds} remembers it until the deadline, so the command runs at
+ * most once, and a user needs no session. An unordered query cannot be remembered, and has a short deadline instead.
  *
  * @param portal the key that may send it
  */
@@ -48,11 +43,11 @@ public record UserRequest(ClientId portal, Envelope signed) {
 
     /** Signs for one user at one portal. Deadlines count from the agreed time. */
     public record Signer(Digest group, ClientId portal, Identity user, long agreedMicros) {
-        /** The instance is that of the portal's second session, and is not 0. */
-        public ByteString command(long instance, long number, long floor, RequestedOperation command) {
-            return new EnvelopeSigner(audience(group, portal), user, instance)
+        /** @param id positive, and unique among the user's commands. Of two commands with one deadline, the lower is displaced first */
+        public ByteString command(long id, RequestedOperation command) {
+            return new EnvelopeSigner(audience(group, portal), user, id)
                     .at(agreedMicros)
-                    .sign(number, floor, List.of(command));
+                    .sign(1, 1, List.of(command));
         }
 
         public ByteString query(RequestedOperation query) {
@@ -146,16 +141,8 @@ public record UserRequest(ClientId portal, Envelope signed) {
         return signed.sender().id() == QUERY_INSTANCE;
     }
 
-    private ClientInstance session() {
-        return new ClientInstance(portal, signed.sender().id());
-    }
-
-    /**
-     * The refusal, unless the request may run now.
-     *
-     * @param unrecorded the requests that have run, and await {@link #spendNumber}
-     */
-    Optional<Reply> refusal(CoreState state, long sequence, Collection<UserRequest> unrecorded) {
+    /** The refusal, unless the request may run now. */
+    Optional<Reply> refusal(CoreState state) {
         ClientId user = signed.client();
         long nowMicros = state.time.get().nowMicros();
         if (state.parties.isSuspended(portal)) {
@@ -166,24 +153,19 @@ public record UserRequest(ClientId portal, Envelope signed) {
             return Optional.of(state.permitted.refusalOf(user));
         } else if (isQuery()) {
             return signed.refusalAt(nowMicros, QUERY_LIFETIME_MICROS);
-        } else if (!signed.isPossibleAt(sequence)) {
-            return Optional.of(invalid());
         }
-        boolean isSpent = state.clients.isSpent(session(), signed.firstOperation())
-                || unrecorded.stream().anyMatch(other -> other.id().equals(id()));
-        // A correct portal sends each signature once. So its number has expired, and it asks the user to sign again.
-        return isSpent
-                ? Optional.of(Envelope.untimely(CoreStatus.DEADLINE_EXCEEDED, nowMicros))
-                : signed.refusalAt(nowMicros);
+        // A correct portal sends each signature once. So a spent id was displaced, and the portal asks the user to sign
+        // again.
+        return signed.refusalAt(nowMicros)
+                .or(() -> state.userCommands.isSpent(signed)
+                        ? Optional.of(Envelope.untimely(CoreStatus.DEADLINE_EXCEEDED, nowMicros))
+                        : Optional.empty());
     }
 
-    /** Records that a command has run. No other session may be open. The portal's first session keeps the reply. */
-    void spendNumber(ClientTable sessions, String portalsParty) {
+    /** Records that a command has its final reply, which the portal's session keeps. */
+    void spendId(CoreState state) {
         if (!isQuery()) {
-            ClientSession session = sessions.open(session(), portalsParty);
-            session.raiseFloor(signed.floor());
-            var unused = new EnvelopeExecution(signed, session, index -> Reply.DONE).replies(bytes -> true);
-            sessions.close(session);
+            state.userCommands.add(signed, state.time.get().nowMicros());
         }
     }
 }

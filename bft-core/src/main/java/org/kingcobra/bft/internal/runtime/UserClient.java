@@ -19,8 +19,6 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.ClientCore;
-import org.kingcobra.bft.internal.node.client.UserNumbers;
-import org.kingcobra.bft.internal.node.client.UserNumbers.Ticket;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -37,10 +35,9 @@ public class UserClient extends ForwardingClient implements Relay.Source {
     /**
      * The part that all users of one client share.
      *
-     * @param instance of the session that numbers their commands
+     * @param commandIds gives positive, ascending ids that no other portal of a user gives. It is thread-safe
      */
-    public record Portal(
-            Client client, long instance, UserNumbers numbers, LongSupplier freshNumber, LongSupplier agreedMicros) {}
+    public record Portal(Client client, LongSupplier commandIds, LongSupplier agreedMicros) {}
 
     private final Portal portal;
     private final Identity user;
@@ -142,56 +139,36 @@ public class UserClient extends ForwardingClient implements Relay.Source {
         }
 
         <T> T await(BiFunction<Integer, ByteString, T> method, Function<T, Reply> replyOf) {
-            Optional<Ticket> ticket = nextTicket();
-            T result = send(ticket, method);
-            ticket.ifPresent(portal.numbers()::release);
-            return hasExpired(ticket, replyOf.apply(result)) ? await(method, replyOf) : result;
+            T result = scope.run(() -> method.apply(UserRequest.TAG, sign()));
+            return hasExpired(replyOf.apply(result)) ? await(method, replyOf) : result;
         }
 
         CompletableFuture<Reply> submit(BiFunction<Integer, ByteString, CompletableFuture<Reply>> method) {
-            Optional<Ticket> ticket = nextTicket();
-            return send(ticket, method)
-                    .whenComplete((reply, failure) -> ticket.ifPresent(portal.numbers()::release))
-                    .thenCompose(reply -> hasExpired(ticket, reply) ? submit(method) : completedFuture(reply));
+            return scope.run(() -> method.apply(UserRequest.TAG, sign()))
+                    .thenCompose(reply -> hasExpired(reply) ? submit(method) : completedFuture(reply));
         }
 
-        private Optional<Ticket> nextTicket() {
+        @SuppressWarnings("IllegalCatch") // An outside signer may throw anything.
+        private ByteString sign() {
             if (++signatures > SIGNATURES_PER_CALL_MAX) {
                 throw new NotSentException("the user's signature has expired " + SIGNATURES_PER_CALL_MAX
                         + " times, because the signer or the group is too slow");
             }
-            return isQuery
-                    ? Optional.empty()
-                    : Optional.of(portal.numbers().take(portal.freshNumber().getAsLong()));
-        }
-
-        @SuppressWarnings("IllegalCatch") // The exception is thrown again.
-        private <T> T send(Optional<Ticket> ticket, BiFunction<Integer, ByteString, T> method) {
-            try {
-                return scope.run(() -> method.apply(UserRequest.TAG, sign(ticket)));
-            } catch (RuntimeException | Error e) {
-                ticket.ifPresent(portal.numbers()::release);
-                throw e;
-            }
-        }
-
-        @SuppressWarnings("IllegalCatch") // An outside signer may throw anything.
-        private ByteString sign(Optional<Ticket> ticket) {
             long nowMicros = Math.max(refusedAtMicros, portal.agreedMicros().getAsLong());
             UserRequest.Signer signer = new UserRequest.Signer(groupId(), delegate.key(), user, nowMicros);
             try {
-                return ticket.map(own -> signer.command(portal.instance(), own.number(), own.floor(), request))
-                        .orElseGet(() -> signer.query(request));
-            } catch (RuntimeException e) {
+                return isQuery
+                        ? signer.query(request)
+                        : signer.command(portal.commandIds().getAsLong(), request);
+            } catch (Throwable e) {
                 NotSentException failure = new NotSentException("the signer has failed: " + e.getMessage());
                 failure.addSuppressed(e);
                 throw failure;
             }
         }
 
-        private boolean hasExpired(Optional<Ticket> ticket, Reply reply) {
+        private boolean hasExpired(Reply reply) {
             refusedAtMicros = ClientCore.refusalTimeMicros(reply);
-            ticket.filter(own -> refusedAtMicros >= 0).ifPresent(portal.numbers()::expired);
             return refusedAtMicros >= 0;
         }
     }

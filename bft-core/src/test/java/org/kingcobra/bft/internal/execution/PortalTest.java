@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,10 +10,12 @@ import static org.kingcobra.bft.testing.ServiceHarness.identity;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -35,9 +38,9 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.ClientIdPoll;
-import org.kingcobra.bft.internal.node.client.UserNumbers;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -45,6 +48,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.model.OperationId;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
@@ -61,6 +65,8 @@ class PortalTest {
     record MyCount() implements Query<Long> {}
 
     record Counted(long count) {}
+
+    private static final int IDS_MAX = 256;
 
     static final Count COUNT = new Count(0);
     static final Identity PORTAL = identity("portal");
@@ -115,8 +121,28 @@ class PortalTest {
         return new GroupAuthority(group.client(name));
     }
 
-    private ByteString signed(long number, Count command) {
-        return signer.command(1, number, 1, RequestedOperation.of(command));
+    private ByteString signed(long id, Count command) {
+        return signer.command(id, RequestedOperation.of(command));
+    }
+
+    private ByteString signedNow(Identity user, long id) {
+        return new UserRequest.Signer(portal.groupId(), PORTAL.id(), user, state.agreedTimeMicros())
+                .command(id, RequestedOperation.of(COUNT));
+    }
+
+    /** The user's commands with the ids from 2 on, which fill its entry. */
+    private void fillIdsOf(Identity user) {
+        List<ByteString> all = LongStream.range(2, 2 + IDS_MAX)
+                .mapToObj(id -> signedNow(user, id))
+                .toList();
+        for (List<ByteString> some : Lists.partition(all, IDS_MAX / 2)) {
+            assertEquals(Set.of("DONE"), Set.copyOf(deliver(some.toArray(ByteString[]::new))));
+        }
+    }
+
+    /** The bytes of the executor's own state that are charged to clients. */
+    private static long chargedBytes(BatchExecutor executor) {
+        return requireNonNull(executor.storage().usage().get(CoreState.NAME)).bytes();
     }
 
     private List<String> deliver(ByteString... requests) {
@@ -152,18 +178,134 @@ class PortalTest {
         assertEquals(List.of("DONE", "DONE", "DEADLINE_EXCEEDED"), deliver(signed(2, COUNT), first, first));
         group.restartReplica();
         assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(first));
-
-        // Further sessions evict the one that remembers the command.
-        UserRequest.Signer own = new UserRequest.Signer(portal.groupId(), PORTAL.id(), PORTAL, 0);
-        deliver(LongStream.range(2, 2 + Limits.REMEMBERED_INSTANCES_MAX)
-                .mapToObj(instance -> own.command(instance, 1, 1, RequestedOperation.of(COUNT)))
-                .toArray(ByteString[]::new));
-        assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(first));
-        assertEquals(3, ada.call(COUNT));
+        ada.call(ReplaceKey.signedBy(NEXT, portal.groupId(), ADA.id()));
+        assertEquals(List.of("CLIENT_NOT_PERMITTED"), deliver(first));
+        assertEquals(3, portal.as(NEXT).call(COUNT));
     }
 
     @Test
-    void aDeferredCommandKeepsItsNumber() {
+    void aRefusedCommandCannotBeTriedAgainLater() {
+        ByteString endless = signed(1, new Count(EnvelopeWork.CLIENT_STEPS_MAX));
+        assertEquals(List.of("TOO_MUCH_WORK"), deliver(endless));
+        assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(endless));
+    }
+
+    @Test
+    void aSignatureIsValidForItsWholePeriodWhateverOtherUsersSend() {
+        ByteString slow = signed(1, COUNT);
+        group.runTo(Limits.ENVELOPE_LIFETIME_MICROS);
+        fillIdsOf(BEN);
+        assertEquals(List.of("DONE", "DONE"), deliver(signedNow(BEN, Long.MAX_VALUE), slow));
+        assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(slow));
+    }
+
+    @Test
+    void aBusyUserDisplacesOnlyItsOldestIdWhichStaysSpent() {
+        ByteString first = signed(1, COUNT);
+        deliver(first);
+        fillIdsOf(ADA);
+        long full = chargedBytes(state);
+        assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(first));
+        assertEquals(2 + IDS_MAX, ada.call(COUNT));
+        assertEquals(full, chargedBytes(state));
+        group.runTo(Limits.ENVELOPE_LIFETIME_MICROS);
+        assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(first));
+    }
+
+    @Test
+    void idsAreChargedUntilTheirDeadlines() {
+        long before = chargedBytes(state);
+        deliver(signed(1, COUNT), signed(2, COUNT), signed(3, COUNT));
+        group.runTo(5);
+        ByteString later = signedNow(ADA, 4);
+        deliver(later);
+        long most = chargedBytes(state);
+        group.runTo(Limits.ENVELOPE_LIFETIME_MICROS + 5);
+        assertTrue(before < chargedBytes(state) && chargedBytes(state) < most);
+        assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(later));
+        group.runTo(Limits.ENVELOPE_LIFETIME_MICROS + 6);
+        assertEquals(before, chargedBytes(state));
+    }
+
+    @Test
+    void aUserWithoutFreeStorageIsStillServed() {
+        ada.call(COUNT);
+        state.storage().limitTo(0);
+        assertTrue(assertThrows(RefusedException.class, () -> portal.as(BEN).call(COUNT))
+                .is(CoreStatus.STORAGE_QUOTA_EXHAUSTED));
+        for (int count = 2; count < 10; count++) {
+            assertEquals(count, ada.call(COUNT));
+        }
+    }
+
+    @Test
+    void aRecoveredGroupRefusesOldSignaturesAndFreesTheirIds() throws MalformedStateException {
+        ServiceHarness lost = ServiceHarness.withOnly(COUNTS);
+        BatchExecutor old = lost.unwrap(BatchExecutor.class);
+        RequestedOperation carrier = new RequestedOperation(
+                UserRequest.TAG,
+                new UserRequest.Signer(old.configurations().groupId(), PORTAL.id(), ADA, 0)
+                        .command(1, RequestedOperation.of(COUNT)));
+        assertTrue(untyped(lost.client(PORTAL))
+                .execute(carrier.service(), carrier.payload())
+                .isDone());
+
+        Identity replica = identity("successor");
+        Genesis genesis = new Genesis(ServiceHarness.genesis().nonce(), List.of(replica.id()));
+        BatchExecutor next = new BatchExecutor(
+                genesis, new EnvelopeCheck(genesis.groupId(), Ed25519.fastest()), List.of(COUNTS), old.rules());
+        next.restore(old.handOver(genesis, old.rules(), old.sequence() + 1, 0));
+        assertTrue(chargedBytes(next) > 0);
+        assertEquals(UserRequest.invalid(), order(next, PORTAL, carrier));
+        ByteString reading = CoreCommands.clockReading(Limits.ENVELOPE_LIFETIME_MICROS + 1);
+        order(next, replica, new RequestedOperation(CoreCommands.TAG, reading));
+        assertEquals(0, chargedBytes(next));
+    }
+
+    private static Reply order(BatchExecutor executor, Identity sender, RequestedOperation operation) {
+        long number = Limits.operationMax(executor.sequence() + 1);
+        ByteString envelope = new EnvelopeSigner(executor.configurations().groupId(), sender)
+                .sign(number, number, List.of(operation));
+        List<Reply> replies = new ArrayList<>();
+        executor.apply(
+                new DecidedBatch(executor.sequence() + 1, List.of(envelope)), (id, asked, reply) -> replies.add(reply));
+        return replies.get(0);
+    }
+
+    @Test
+    void aRestoredCopyOfTheHarnessRepeatsNoId() {
+        ada.call(COUNT);
+        Client asked = group.restoredCopy().client(PORTAL).as(declining(1, new AtomicInteger()));
+        assertEquals(2, asked.call(COUNT));
+    }
+
+    /** Ada approves this many requests. Then her signer throws a checked exception, as one in Kotlin may. */
+    private static Identity declining(int approvals, AtomicInteger prompts) {
+        return new Remote(ADA, () -> {
+            if (prompts.incrementAndGet() > approvals) {
+                PortalTest.<RuntimeException>raise(new IOException("the user has declined"));
+            }
+        });
+    }
+
+    @SuppressWarnings("unchecked") // The cast hides the checked exception from the compiler.
+    private static <T extends Throwable> void raise(Throwable failure) throws T {
+        throw (T) failure;
+    }
+
+    @Test
+    void aUserWhoDeclinesIsAskedOnce() {
+        AtomicInteger prompts = new AtomicInteger();
+        Client user = portal.as(declining(0, prompts));
+        assertEquals(
+                "the signer has failed: the user has declined: nothing was sent",
+                assertThrows(NotSentException.class, () -> RequestIds.call(user, "first", COUNT))
+                        .getMessage());
+        assertEquals(1, prompts.get());
+    }
+
+    @Test
+    void aDeferredCommandKeepsItsId() {
         Count costly = new Count(EnvelopeWork.CLIENT_STEPS_MAX * 2 / 3);
         assertEquals(List.of("DONE", "AHEAD"), deliver(signed(1, costly), signed(2, costly)));
         assertEquals(List.of("DONE"), deliver(signed(2, costly)));
@@ -194,13 +336,6 @@ class PortalTest {
         group.runTo(Limits.ENVELOPE_LIFETIME_MICROS + 1);
         assertEquals(List.of("DEADLINE_EXCEEDED"), deliver(command));
         assertEquals(0, ada.call(new MyCount()));
-    }
-
-    @Test
-    void aNumberFromTheFutureCannotExpireTheNumbersOfOthers() {
-        assertEquals(
-                List.of("CLIENT_NOT_PERMITTED"),
-                deliver(signer.command(1, 1L << 60, 1L << 60, RequestedOperation.of(COUNT))));
     }
 
     @Test
@@ -319,24 +454,7 @@ class PortalTest {
         assertThrows(UnsupportedOperationException.class, () -> ada.on(Counted.class, event -> {}));
         assertThrows(UnsupportedOperationException.class, () -> new GroupAuthority(ada).proposals());
         RequestedOperation recall = new RequestedOperation(CoreCommands.TAG, CoreCommands.recall(1, 1));
-        assertEquals(List.of("CLIENT_NOT_PERMITTED"), deliver(signer.command(1, 1, 1, recall)));
-    }
-
-    @Test
-    void theFloorWaitsForAnOpenCommandWithinTheWindow() {
-        UserNumbers numbers = new UserNumbers();
-        UserNumbers.Ticket slow = numbers.take(1);
-        for (int i = 1; i < Limits.WINDOW_OPERATIONS; i++) {
-            UserNumbers.Ticket next = numbers.take(1L << 30);
-            assertEquals(1, next.floor());
-            numbers.release(next);
-        }
-        UserNumbers.Ticket beyond = numbers.take(1L << 30);
-        assertEquals(1 + Limits.WINDOW_OPERATIONS, beyond.floor());
-        numbers.expired(slow);
-        assertEquals(1L << 30, numbers.take(1L << 30).number());
-        numbers.expired(beyond);
-        assertEquals(1L << 30, numbers.take(1L << 31).floor());
+        assertEquals(List.of("CLIENT_NOT_PERMITTED"), deliver(signer.command(1, recall)));
     }
 
     @Test

@@ -603,7 +603,7 @@ final class ConsortiumOracle {
             PortalRequests.Signed signed = portals.of(carrier);
             ModelCall call = callOf(signed.id(), /* hasQuota= */ true);
             Optional<CoreStatus> refusal =
-                    portals.refusal(ConsortiumOracle.this, envelope.client(), carrier, nowMicros, actual);
+                    portals.refusal(ConsortiumOracle.this, envelope.client(), carrier, nowMicros);
             if (refusal.isPresent()) {
                 compare(Reply.refused(refusal.get()), actual, signed.command(), call);
                 record(envelope, index, actual);

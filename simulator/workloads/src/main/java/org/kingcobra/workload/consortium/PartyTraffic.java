@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.Permit;
@@ -151,6 +153,9 @@ final class PartyTraffic {
         group.order(sent.entrySet().stream()
                 .map(each -> group.sign(each.getKey(), each.getValue()))
                 .toList());
+        if (oracle.isPredicting() && random.below(6) == 0) {
+            keepPortalBusy(group);
+        }
         read(group);
         if (random.below(3) == 0) {
             // A leader may keep an envelope while time passes.
@@ -182,6 +187,19 @@ final class PartyTraffic {
         Optional<RequestedOperation> old =
                 random.below(2) == 0 ? oracle.portals.repeat(portal.id(), random) : Optional.empty();
         return old.orElseGet(() -> oracle.portals.sign(group, portal.id(), user, generator.command(partyOf(user))));
+    }
+
+    /** While one user signs, another sends more commands than the group remembers. The portal then repeats the first of those. */
+    private void keepPortalBusy(GroupDriver group) {
+        Identity portal = anybody();
+        Function<Identity, RequestedOperation> signing =
+                user -> oracle.portals.sign(group, portal.id(), user, generator.command(partyOf(user)));
+        RequestedOperation slow = signing.apply(anybody());
+        List<RequestedOperation> sent = new ArrayList<>();
+        Collections.nCopies(PortalRequests.idsMax(oracle) + 1, anybody())
+                .forEach(busy -> sent.add(signing.apply(busy)));
+        sent.addAll(List.of(slow, sent.get(0)));
+        group.order(List.of(group.sign(portal, sent)));
     }
 
     /** Honest parties approve decrees and bans. The hostile one also proposes a veto for each party. */

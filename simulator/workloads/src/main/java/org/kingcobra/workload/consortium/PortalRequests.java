@@ -4,13 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.kingcobra.bft.CoreStatus;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
@@ -24,20 +21,27 @@ import org.kingcobra.sim.random.RandomStream;
 final class PortalRequests {
     private static final int RECENT_MAX = 4;
 
+    /** The group remembers one id of each user for this many bytes of a page. */
+    private static final int PAGE_BYTES_PER_ID = 256;
+
     /** A command as its user has signed it. */
     record Signed(Digest group, ClientId portal, OperationId id, RequestedOperation command, long atMicros) {}
 
     private final Map<RequestedOperation, Signed> byCarrier = new LinkedHashMap<>();
-    private final Set<RequestedOperation> repeated = new LinkedHashSet<>();
-    private long lastNumber;
+
+    /** It is above the ids of all instances, because a command's id takes the place of one. */
+    private long lastId = 1L << 40;
+
+    static int idsMax(ConsortiumOracle oracle) {
+        return oracle.reference().pageBytes() / PAGE_BYTES_PER_ID;
+    }
 
     RequestedOperation sign(GroupDriver group, ClientId portal, Identity user, RequestedOperation command) {
         long now = group.oracle.reference().agreedTimeMicros();
-        lastNumber = Math.max(lastNumber + 1, group.oracle.reference().firstFreeOperation(portal));
+        lastId++;
         RequestedOperation carrier = new RequestedOperation(
-                UserRequest.TAG,
-                new UserRequest.Signer(group.id(), portal, user, now).command(1, lastNumber, lastNumber, command));
-        byCarrier.put(carrier, new Signed(group.id(), portal, new OperationId(user.id(), 1, lastNumber), command, now));
+                UserRequest.TAG, new UserRequest.Signer(group.id(), portal, user, now).command(lastId, command));
+        byCarrier.put(carrier, new Signed(group.id(), portal, new OperationId(user.id(), lastId, 1), command, now));
         return carrier;
     }
 
@@ -48,33 +52,36 @@ final class PortalRequests {
                 .filter(carrier -> isStolen || of(carrier).portal().equals(sender))
                 .limit(RECENT_MAX)
                 .toList();
-        Optional<RequestedOperation> picked = recent.isEmpty() ? Optional.empty() : Optional.of(random.pick(recent));
-        picked.ifPresent(repeated::add);
-        return picked;
+        return recent.isEmpty() ? Optional.empty() : Optional.of(random.pick(recent));
     }
 
     Signed of(RequestedOperation carrier) {
         return requireNonNull(byCarrier.get(carrier));
     }
 
-    /** Later commands may have expired the number of a repeated one, so that refusal is taken as given. */
-    Optional<CoreStatus> refusal(
-            ConsortiumOracle oracle, ClientId sender, RequestedOperation carrier, long nowMicros, Reply given) {
+    /** A signature is valid for its whole period, until it has run or too many later ones of its own user have. */
+    Optional<CoreStatus> refusal(ConsortiumOracle oracle, ClientId sender, RequestedOperation carrier, long nowMicros) {
         Signed signed = of(carrier);
         ClientId user = signed.id().client();
-        // The numbers continue after a recovery, which may have lost the batches that made them possible.
-        boolean isTooHigh =
-                signed.id().number() > Limits.operationMax(oracle.reference().sequence());
         if (!signed.group().equals(oracle.reference().configurations().groupId())
                 || !signed.portal().equals(sender)
-                || isTooHigh
                 || !oracle.parties.serves(user)
                 || oracle.parties.suspends(user, carrier, 0)) {
             return Optional.of(CoreStatus.CLIENT_NOT_PERMITTED);
         }
         boolean hasExpired = oracle.replyTo(signed.id()).isPresent()
                 || nowMicros > signed.atMicros() + Limits.ENVELOPE_LIFETIME_MICROS
-                || (repeated.contains(carrier) && given.is(CoreStatus.DEADLINE_EXCEEDED));
+                || laterRuns(oracle, signed) >= idsMax(oracle);
         return hasExpired ? Optional.of(CoreStatus.DEADLINE_EXCEEDED) : Optional.empty();
+    }
+
+    private long laterRuns(ConsortiumOracle oracle, Signed signed) {
+        ClientId user = oracle.parties.permits.clientOf(signed.id().client());
+        return byCarrier.values().stream()
+                .filter(other -> other.group().equals(signed.group())
+                        && other.id().instance() > signed.id().instance()
+                        && oracle.replyTo(other.id()).isPresent()
+                        && oracle.parties.permits.clientOf(other.id().client()).equals(user))
+                .count();
     }
 }

@@ -85,6 +85,11 @@ public final class PermitTable {
         quota = new StorageQuota(space);
     }
 
+    /** The charges for all that the executor itself stores for clients. */
+    public StorageQuota quota() {
+        return quota;
+    }
+
     /** Takes over the clients of a recovered group. */
     public void inherit(PermitTable old) {
         permitsByClient.takeOver(old.permitsByClient);
