@@ -86,7 +86,7 @@ final class ServiceBugs {
                         "the commands of other users displace the id of a user who signs slowly",
                         in(
                                 "execution.UserCommandIds",
-                                "return parties.clientOf(command.client());",
+                                "return clientOfKey.apply(command.client());",
                                 "return ClientId.AUTHORITY;")),
                 bug(
                         "each-service-catches-up-by-itself",

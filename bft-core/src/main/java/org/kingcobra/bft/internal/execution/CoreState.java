@@ -88,7 +88,7 @@ final class CoreState {
         permits = new PermitTable(space);
         parties = new PartyKeys(governed, configurations, permits);
         permitted = new PermittedClients(governed, configurations, parties, permits);
-        userCommands = new UserCommandIds(space, parties, permits.quota());
+        userCommands = new UserCommandIds(space, parties::clientOf, permits.quota());
         sweeps = new FormerPartyCleanup(governed, parties);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);

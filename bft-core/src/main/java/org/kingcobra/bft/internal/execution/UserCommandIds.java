@@ -6,9 +6,9 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
-import org.kingcobra.bft.internal.execution.governance.PartyKeys;
 import org.kingcobra.bft.internal.execution.typed.StorageQuota;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
@@ -99,7 +99,7 @@ final class UserCommandIds {
     }
 
     private final WorkMeter work;
-    private final PartyKeys parties;
+    private final UnaryOperator<ClientId> clientOfKey;
     private final StorageQuota quota;
     private final int idsMax;
     private final RunMap idsByUser;
@@ -107,9 +107,9 @@ final class UserCommandIds {
     /** Each key is a time, followed by a user whose ids are examined after that time. */
     private final RunMap expiries;
 
-    UserCommandIds(StateSpace space, PartyKeys parties, StorageQuota quota) {
+    UserCommandIds(StateSpace space, UnaryOperator<ClientId> clientOfKey, StorageQuota quota) {
         this.work = space.work();
-        this.parties = parties;
+        this.clientOfKey = clientOfKey;
         this.quota = quota;
         this.idsMax = Math.max(1, space.journal().pageBytes() / PAGE_PARTS / ID_BYTES);
         this.idsByUser = RunMap.in(space, "user-command-ids");
@@ -123,7 +123,7 @@ final class UserCommandIds {
     }
 
     private ClientId userOf(Envelope command) {
-        return parties.clientOf(command.client());
+        return clientOfKey.apply(command.client());
     }
 
     /** Whether a command within its deadline may have run. It also counts the work of copying the entry. */
