@@ -202,7 +202,7 @@ final class UserCommandIds {
     }
 
     private void write(SortKey user, @Nullable ByteString old, ByteBuffer filled) {
-        ByteString next = UnsafeByteOperations.unsafeWrap(filled.array());
+        ByteString next = UnsafeByteOperations.unsafeWrap(filled.flip());
         idsByUser.write(user, old, next);
         long account = filled.getLong(0);
         long growth = chargeOf(next);
