@@ -43,7 +43,7 @@ public record UserRequest(ClientId portal, Envelope signed) {
 
     /** Signs for one user at one portal. Deadlines count from the agreed time. */
     public record Signer(Digest group, ClientId portal, Identity user, long agreedMicros) {
-        /** @param id positive, and unique among the user's commands. Of two commands with one deadline, the lower is displaced first */
+        /** The id is positive, and unique for the user. Of two commands with one deadline, the lower id is displaced first. */
         public ByteString command(long id, RequestedOperation command) {
             return new EnvelopeSigner(audience(group, portal), user, id)
                     .at(agreedMicros)
