@@ -245,7 +245,7 @@ run_measure() {
 }
 
 connect
-"$kingcobra" init --dir group --hosts "$(for id in $replicas; do address "$id"; done | paste -sd,)" &>init.log ||
+"$kingcobra" init --open --dir group --hosts "$(for id in $replicas; do address "$id"; done | paste -sd,)" &>init.log ||
     quit 1 "$(<init.log)"
 recover
 for id in $replicas; do get 4 -o /dev/null -w '%{time_connect}\n' "$(address "$id"):7500/livez"; done | sort -n |

@@ -129,6 +129,7 @@ step_grow() {
 "$kingcobra" init --replicas 4 --dir group --port "$port" --heap-mb 512 >init.out
 for id in 0 1 2 3; do start $id; done
 for id in 0 1 2 3; do ready $id; done
+govern permit alice
 "$kingcobra" gateway --as authority --allow mint --timeout 15 --listen "127.0.0.1:$((port + 19))" >gateway.out 2>gateway.log &
 await test -s gateway.out
 touch acknowledged

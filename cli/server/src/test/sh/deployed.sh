@@ -72,6 +72,8 @@ property() { systemctl show --value --property "$1" kingcobra@0; }
 kingcobra init --dir group --replicas 1 --hosts 127.0.0.1
 cp group/{group.yaml,replica-0.p12} /etc/kingcobra
 systemctl enable --now kingcobra@0
+kingcobra status --wait 200
+kingcobra govern permit alice
 kingcobra client --timeout 200 --as authority mint 3 alice
 [ "$(property UID)" -gt 0 ]
 exec 3<>/dev/tcp/127.0.0.1/7500
@@ -123,6 +125,8 @@ buildah run "${@:2}" --env "KINGCOBRA_VERIFIER_THREADS=${KINGCOBRA_VERIFIER_THRE
     kingcobra init --dir group --replicas 1 --hosts 127.0.0.1
     "$0" replica --id 0 &
     trap "kill $!" EXIT
+    kingcobra status --wait 200
+    kingcobra govern permit alice
     kingcobra client --timeout 200 --as authority mint 3 alice
     trap - EXIT
     kill $!

@@ -17,6 +17,8 @@ import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.membership.ClientPolicy;
+import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.status.ReplicaMetrics.Level;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
@@ -39,9 +41,18 @@ public class LoopbackGroup implements AutoCloseable {
         this.config = config;
     }
 
-    /** Bootstraps a group of four, and writes its file and keys. */
+    /** Bootstraps an open group of four, and writes its file and keys. */
     public static LoopbackGroup in(Path folder) {
-        return new LoopbackGroup(GroupConfig.create(folder, FreeAddresses.of(4)));
+        return new LoopbackGroup(createOpen(folder, FreeAddresses.of(4)));
+    }
+
+    /** Like {@link GroupConfig#create}, but the group serves every key. */
+    public static GroupConfig createOpen(Path folder, List<Address> replicas) {
+        return createOpen(folder, replicas, GroupConfig.Rules.defaults());
+    }
+
+    public static GroupConfig createOpen(Path folder, List<Address> replicas, GroupConfig.Rules rules) {
+        return GroupConfig.create(folder, replicas, List.of(), rules, ClientPolicy.OPEN);
     }
 
     public LoopbackGroup start(Mount... mounts) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Charter;
@@ -275,6 +276,9 @@ public record GroupConfig(
      * Bootstraps a new group by generating its keys and configuration. This method writes {@code group.yaml},
      * {@code authority.p12} and one {@code replica-N.p12} per address. It does not start any replica.
      *
+     * <p>The group serves only its authority, and the clients that the authority permits with
+     * {@code kingcobra govern permit} or {@code GroupAuthority.permit}.
+     *
      * @param folder the folder to write the files to
      * @param replicas the addresses of the voting replicas, in order of replica id
      * @param rules the limits that must be the same on all replicas
@@ -297,7 +301,26 @@ public record GroupConfig(
      * @throws GroupStartException if the folder already contains a group, or cannot be written
      */
     public static GroupConfig create(Path folder, List<Address> replicas, List<Address> standbys, Rules rules) {
-        return Replicas.network().create(folder, replicas, standbys, rules);
+        return create(folder, replicas, standbys, rules, ClientPolicy.LISTED);
+    }
+
+    /**
+     * Bootstraps a new group like {@link #create(Path, List, List, Rules)}, with a choice of the clients that it serves.
+     * With {@link ClientPolicy#OPEN}, anybody who can reach a replica can call the services, and can fill the storage by
+     * generating keys.
+     *
+     * @param folder the folder to write the files to
+     * @param replicas the addresses of the voting replicas, in order of replica id
+     * @param standbys the addresses of the standbys, whose ids follow those of the voting replicas
+     * @param rules the limits that must be the same on all replicas
+     * @param clients the first client policy, which the authority can change later
+     * @return the new group's configuration
+     * @throws GroupStartException if the folder already contains a group, or cannot be written
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public static GroupConfig create(
+            Path folder, List<Address> replicas, List<Address> standbys, Rules rules, ClientPolicy clients) {
+        return Replicas.network().create(folder, replicas, standbys, rules, clients);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.GroupStatus;
@@ -179,15 +180,21 @@ public final class Replicas {
         GroupConfig.Rules rules(long heapBytes);
 
         /**
-         * Implements {@link GroupConfig#create(Path, List, List, GroupConfig.Rules)}.
+         * Implements {@link GroupConfig#create(Path, List, List, GroupConfig.Rules, ClientPolicy)}.
          *
          * @param folder the folder to write to
          * @param replicas the addresses of the voting replicas
          * @param standbys the addresses of the standby replicas
          * @param rules the limits of the group
+         * @param clients the clients that the group serves at first
          * @return the new configuration
          */
-        GroupConfig create(Path folder, List<Address> replicas, List<Address> standbys, GroupConfig.Rules rules);
+        GroupConfig create(
+                Path folder,
+                List<Address> replicas,
+                List<Address> standbys,
+                GroupConfig.Rules rules,
+                ClientPolicy clients);
 
         /**
          * Implements {@link GroupConfig#load}.

@@ -22,7 +22,8 @@ enum LedgerReason implements Reason {
             "the ledger no longer keeps the account's next payment: ask for a later time, or export the group's history"),
     ESCROW_VALUE("the escrow holds {0}"),
     PAYEE_NOT_SERVED("the receiver could not spend the money: it must be permitted again first"),
-    PAYEE_NOT_LISTED("{0} is neither a permitted client nor the account of a mounted service: check the payee's id"),
+    PAYEE_NOT_LISTED(
+            "{0} is neither a permitted client nor the account of a mounted service: check the payee's id, or have it permitted with 'kingcobra govern permit'"),
     PAYEE_IS_A_LATER_KEY("this is a later key of a client: pay to that client's id, {0}"),
     KEY_IS_A_PAYEE("the new key has an account or a goods receipt, which would be lost: generate another key"),
     ACCOUNT_IS_PRIVATE("an account is visible only to its holder and the holder's party: ask with one of their keys"),

@@ -15,6 +15,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.ReplicaMetrics;
@@ -35,7 +36,11 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
         List<Integer> ports = LoopbackPorts.free(2 * n);
         this.mounts = mounts;
         this.config = GroupConfig.create(
-                folder, ports.subList(0, n).stream().map(TlsGroup::address).toList());
+                folder,
+                ports.subList(0, n).stream().map(TlsGroup::address).toList(),
+                List.of(),
+                GroupConfig.Rules.defaults(),
+                ClientPolicy.OPEN); // It listens on loopback, and the load comes from new keys.
         this.options = ReplicaOptions.DEFAULT.withDurability(spec.isSynced() ? Durability.DURABLE : Durability.ASYNC);
         this.relay = spec.linkMillis() == 0 ? Optional.empty() : Optional.of(new DelayRelay(spec.linkMillis()));
         this.listening = relay.isPresent() ? ports.subList(n, 2 * n) : ports.subList(0, n);

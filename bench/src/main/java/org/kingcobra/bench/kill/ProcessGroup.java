@@ -29,6 +29,7 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.status.GroupStatus;
@@ -64,7 +65,8 @@ public final class ProcessGroup implements AutoCloseable {
         this.server = server;
         this.services = services;
         this.durability = durability;
-        this.config = GroupConfig.create(folder.path(), freeAddresses());
+        this.config = GroupConfig.create(
+                folder.path(), freeAddresses(), List.of(), GroupConfig.Rules.defaults(), ClientPolicy.OPEN);
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 

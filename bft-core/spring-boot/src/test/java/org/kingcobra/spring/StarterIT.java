@@ -68,6 +68,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.http.HttpGateway;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -269,7 +270,7 @@ class StarterIT {
 
     /** A group of one replica, with the settings that {@code kingcobra init} writes. */
     private void createGroup() throws IOException {
-        GroupConfig config = GroupConfig.create(folder, FreeAddresses.of(1));
+        GroupConfig config = LoopbackGroup.createOpen(folder, FreeAddresses.of(1));
         Identity shop = Identities.generate();
         config.saveIdentity("shop", shop);
         config.withServices(Map.of("authority", hex(config.identity("authority"))))
@@ -536,7 +537,7 @@ class StarterIT {
 
     @Test
     void aReplicaStartsWithoutItsPeers() throws IOException {
-        GroupConfig.create(folder, FreeAddresses.of(4)).saveIdentity("shop", Identities.generate());
+        LoopbackGroup.createOpen(folder, FreeAddresses.of(4)).saveIdentity("shop", Identities.generate());
         ConfigurableApplicationContext replica = start(
                 "server.port=0 kingcobra.mode=replica kingcobra.config=FOLDER/group.yaml kingcobra.client.key=shop kingcobra.replica.id=2 kingcobra.engine.confirm-date=2027-01-31",
                 OneService.class);

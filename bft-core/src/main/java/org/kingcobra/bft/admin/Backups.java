@@ -115,7 +115,10 @@ public final class Backups {
             return new OldGroup(Optional.of(config), List.of(authority), ImmutableMap.of());
         }
 
-        /** An embedded group, with the keys of its authority if it has one. Use only your own folder or backup of it. */
+        /**
+         * An embedded group, with the keys of its authority if it has one. Use only your own folder or backup of it. Its
+         * networked successor serves only permitted clients.
+         */
         public static OldGroup embedded(Identity... authority) {
             return new OldGroup(Optional.empty(), List.of(authority), ImmutableMap.of());
         }

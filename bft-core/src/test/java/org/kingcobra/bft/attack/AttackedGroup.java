@@ -53,7 +53,7 @@ final class AttackedGroup extends LoopbackGroup {
 
     /** Three replicas start and order before the fourth exists. */
     AttackedGroup(Path folder) throws IOException {
-        super(GroupConfig.create(folder, FreeAddresses.of(REPLICAS), GroupConfig.Rules.forHeap(512 << 20)));
+        super(LoopbackGroup.createOpen(folder, FreeAddresses.of(REPLICAS), GroupConfig.Rules.forHeap(512 << 20)));
         for (int node = 0; node <= CLIENT; node++) {
             Map<Integer, Address> routes = new TreeMap<>();
             for (int replicaId = 0; replicaId < REPLICAS; replicaId++) {

@@ -37,6 +37,7 @@ import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Processes that may open few files. */
 @DisabledOnOs(OS.WINDOWS)
@@ -127,7 +128,7 @@ class OpenFilesIT {
     @Test
     void idleClientsAreRefusedWhileHalfOfTheDescriptorsAreFree(@TempDir Path folder) throws Exception {
         Address address = FreeAddresses.next();
-        GroupConfig config = GroupConfig.create(folder, List.of(address), GroupConfig.Rules.forHeap(128 << 20));
+        GroupConfig config = LoopbackGroup.createOpen(folder, List.of(address), GroupConfig.Rules.forHeap(128 << 20));
         Digest group = config.genesis().groupId();
         Process replica = start(LoneReplica.class, folder);
         // The client's first wait includes the start of the replica's JVM.

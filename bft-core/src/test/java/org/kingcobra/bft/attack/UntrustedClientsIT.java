@@ -34,7 +34,6 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
-import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -63,7 +62,6 @@ class UntrustedClientsIT {
         replica = Replicas.join(config, 0, ReplicaOptions.DEFAULT.withLimits(limits), Chronicle.MOUNT);
         admin = Clients.connect(config, config.identity(GroupConfig.AUTHORITY));
         authority = new GroupAuthority(admin);
-        authority.serve(ClientPolicy.LISTED);
     }
 
     @AfterAll
@@ -79,7 +77,8 @@ class UntrustedClientsIT {
             var refusal = assertThrows(
                     ClientNotPermittedException.class, () -> untyped(client).execute(Chronicle.TAG, Chronicle.time()));
             assertTrue(String.valueOf(refusal.getMessage())
-                    .matches("(?s).*" + outsider.id().abbreviated() + ".*consent.*govern permit.*"));
+                    .matches("(?s).*" + outsider.id().abbreviated()
+                            + ".*govern permit NAME.*consent.*client key NAME.*"));
             assertThrows(ClientNotPermittedException.class, client::awaitConnected);
         }
         try (Intruder monitor = connect(outsider, Lane.MONITOR_LANE)) {

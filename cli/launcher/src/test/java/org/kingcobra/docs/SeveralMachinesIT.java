@@ -32,6 +32,7 @@ class SeveralMachinesIT {
             assertTrue(expect(0, folder, "status --config group/group.yaml --wait 120 --timeout-ms 60000")
                     .contains("4 of 4 ready; "));
             String client = "client --config group/group.yaml ";
+            expect(0, folder, "govern --config group/group.yaml permit alice bob");
             assertTrue(expect(0, folder, client + "--as authority mint 30 alice 10")
                     .contains("minted=30 to=alice coins=1-3"));
             assertTrue(expect(0, folder, client + "--as alice send 30 bob").contains("sent=30 to=bob payment=2"));
@@ -59,8 +60,6 @@ class SeveralMachinesIT {
     private static void changeTheGroup(Path folder) {
         String govern = "govern --config group/group.yaml ";
         String balance = "client --config group/group.yaml --as alice balance";
-        expect(0, folder, govern + "clients listed");
-        expect(0, folder, govern + "permit alice");
         expect(0, folder, balance);
         expect(0, folder, govern + "revoke alice");
         String refusal = expect(1, folder, balance);

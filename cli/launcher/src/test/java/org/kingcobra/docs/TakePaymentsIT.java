@@ -58,6 +58,7 @@ class TakePaymentsIT {
     private static void mint(Path file) {
         assertEquals(
                 0, CommandRun.of("status", "--config=" + file, "--wait=120").status());
+        CommandRun.succeed("govern", "--config=" + file, "permit", "alice", "bob");
         assertEquals(
                 0,
                 CommandRun.of("client", "--config=" + file, "--as=authority", "mint", "100000", "alice")

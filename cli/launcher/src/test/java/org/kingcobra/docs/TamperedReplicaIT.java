@@ -33,6 +33,8 @@ class TamperedReplicaIT {
             ./kingcobra init --replicas 4 --standbys 1 --dir shop --port 7410
             for id in 0 1 2 4; do ./kingcobra replica --config shop/group.yaml --id $id --service shop.Inventory & done
             ./kingcobra replica --config shop/group.yaml --id 3 --service inventory=shop.TamperedInventory &
+            ./kingcobra status --config shop/group.yaml --wait 300 || true
+            ./kingcobra govern --config shop/group.yaml permit alice
             ./kingcobra client --config shop/group.yaml --as alice call Restock '{"sku":"tea","amount":5}' # prints {"free":"5","held":"0"}
             ./kingcobra govern --config shop/group.yaml await 4 # prints configuration 1 with voters [0, 1, 2, 4]
             ./kingcobra convictions --config shop/group.yaml --proofs proofs # prints replica 3 signed false results ... replaced by standby 4
@@ -83,8 +85,7 @@ class TamperedReplicaIT {
         assertTrue(shown.size() >= 4);
         shown.forEach(expected -> assertTrue(output.contains(expected.strip()), expected + " is not in " + output));
 
-        assertEquals(0, run("govern", "clients", "listed").status());
-        assertEquals(1, run("convictions").status());
+        assertEquals(1, run("convictions", "--as", "bob").status());
         CommandRun faults = run("convictions", "--json", "--as", "authority");
         assertEquals(0, faults.status(), faults::toString);
         assertTrue(
@@ -103,7 +104,7 @@ class TamperedReplicaIT {
     /** One client works without a pause until the standby votes. The test prints how long each step took. */
     @Test
     void noOperationFailsWhileTheTamperedReplicaIsReplaced() throws IOException {
-        type(COMMANDS.subList(0, 3));
+        type(COMMANDS.subList(0, 5));
         Awaitility.await().atMost(WAIT_MAX).until(() -> run("status").out().contains("5 of 5 ready"));
         GroupConfig config = GroupConfig.load(config());
         try (Client alice = Clients.connect(config, config.identity("alice"), ClientOptions.DEFAULT)) {

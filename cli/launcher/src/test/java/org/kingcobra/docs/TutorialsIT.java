@@ -78,14 +78,14 @@ class TutorialsIT {
     }
 
     @Test
-    void tenLinesLeadFromMqttToAFusedValueAndAFaultySensor(@TempDir Path home) throws IOException {
+    void elevenLinesLeadFromMqttToAFusedValueAndAFaultySensor(@TempDir Path home) throws IOException {
         String page = Files.readString(ROOT.resolve("docs/tutorial/sensors.md"));
         assertTrue(Pattern.compile("(?s)```sh\n(.*?)```")
                         .matcher(page)
                         .results()
                         .flatMap(block -> block.group(1).lines())
                         .count()
-                <= 10);
+                <= 11);
         Mosquitto.assumeInstalled();
         follow(List.of("sensors"), home, Installation.script(), () -> {});
     }

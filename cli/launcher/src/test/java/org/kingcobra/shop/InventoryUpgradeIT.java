@@ -215,7 +215,7 @@ class InventoryUpgradeIT {
     @Test
     @Tag("nightly") // It starts eight JVMs.
     void fourProcessesAreUpgradedUnderLoadThroughTheCommandLine() throws Exception {
-        run(0, "init", "--dir", folder.toString(), "--heap-mb", "512", "--hosts", FreeAddresses.hosts(4));
+        run(0, "init", "--open", "--dir", folder.toString(), "--heap-mb", "512", "--hosts", FreeAddresses.hosts(4));
         Path first = release(1);
         for (int id = 0; id < REPLICAS; id++) {
             start(id, first);

@@ -156,6 +156,7 @@ class InterruptedDisputeIT {
     private void openMarket() throws IOException {
         CommandRun.succeed(
                 "init",
+                "--open",
                 "--dir=" + groupFile.getParent(),
                 "--heap-mb=512",
                 "--hosts=" + FreeAddresses.hosts(4),

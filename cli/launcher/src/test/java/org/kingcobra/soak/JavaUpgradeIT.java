@@ -177,7 +177,11 @@ class JavaUpgradeIT {
 
     private void found(String service) throws IOException {
         CommandRun.succeed(
-                "init", "--dir=" + groupFile.getParent(), "--heap-mb=512", "--hosts=" + FreeAddresses.hosts(4));
+                "init",
+                "--open",
+                "--dir=" + groupFile.getParent(),
+                "--heap-mb=512",
+                "--hosts=" + FreeAddresses.hosts(4));
         for (int id = 0; id < 4; id++) {
             replicas.add(new ReplicaProcess(id, groupFile, folder));
             start(replicas.get(id), Path.of(ChildJvm.HOME), service);

@@ -108,7 +108,7 @@ class LargeGroupIT {
             MoreFiles.deleteRecursively(LOGS, RecursiveDeleteOption.ALLOW_INSECURE);
         }
         Files.createDirectories(LOGS);
-        succeed("init", "--dir=" + config.getParent(), "--hosts=" + FreeAddresses.hosts(4));
+        succeed("init", "--open", "--dir=" + config.getParent(), "--hosts=" + FreeAddresses.hosts(4));
         for (int id = 0; id < 4; id++) {
             replicas.add(new ReplicaProcess(id, config, LOGS));
             replicas.get(id).start(DEFAULT_HEAP_MEBIBYTES);

@@ -42,6 +42,7 @@ final class ClassDataTrainingRun {
         Thread peer = start(peerCommand);
         try {
             run("status", config, "--wait", WAIT_SECONDS);
+            run("govern", config, "permit", "alice");
             run(
                     "client",
                     config,

@@ -122,6 +122,8 @@ class ArchiveIT {
                 .redirectOutput(folder.resolve("replica.log").toFile())
                 .start();
         try {
+            Programs.run(0, kingcobra("status --config group.yaml --wait 120"));
+            Programs.run(0, kingcobra("govern --config group.yaml permit alice"));
             assertEquals(
                     "minted=3 to=alice coins=1\n",
                     Programs.run(0, kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));

@@ -49,7 +49,7 @@ class BootJarRecoveryIT {
         String jar = bootJar().toString();
         Path old = folder.resolve("old/group.yaml");
         Path backup = folder.resolve("backup");
-        GroupConfig config = GroupConfig.create(folder.resolve("old"), FreeAddresses.of(1))
+        GroupConfig config = LoopbackGroup.createOpen(folder.resolve("old"), FreeAddresses.of(1))
                 .withServices(StandardServices.settings(StandardServices.ARBITERS.stream()
                         .map(name -> Identities.wellKnown(name).id())
                         .toList()));

@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Clients;
-import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
@@ -35,7 +34,7 @@ final class FaultyTlsGroup extends LoopbackGroup {
     private final Map<Integer, Links> links = new ConcurrentHashMap<>();
 
     FaultyTlsGroup(Path folder, Mount mount) {
-        super(GroupConfig.create(folder, FreeAddresses.of(4)));
+        super(LoopbackGroup.createOpen(folder, FreeAddresses.of(4)));
         this.mount = mount;
         keys = IntStream.range(0, 4)
                 .mapToObj(replicaId -> config.identity("replica-" + replicaId))

@@ -5,9 +5,9 @@ package org.kingcobra.bft.membership;
  * and the clients on its list.
  */
 public enum ClientPolicy {
-    /** Serves every client. A group of one owner begins with this policy. */
+    /** Serves every key, so an attacker can multiply its quotas. An embedded group of one owner begins with this policy. */
     OPEN,
 
-    /** Serves the clients that are permitted. A group of parties begins with this policy. */
+    /** Serves the clients that are permitted. A group of parties begins with this policy, and by default so does a networked group. */
     LISTED
 }

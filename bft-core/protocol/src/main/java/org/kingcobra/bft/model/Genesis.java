@@ -25,6 +25,7 @@ public final class Genesis {
     private final int authorityThreshold;
     private final List<ClientId> standbys;
     private final Charter charter;
+    private final boolean listsClients;
     private final Digest groupId;
 
     /** A group without an authority. Its replicas never change. */
@@ -44,7 +45,7 @@ public final class Genesis {
      * @param authorityThreshold how many of them approve a change: from 1 to their number, or 0 if there are none
      */
     public Genesis(ByteString nonce, List<ClientId> replicas, List<ClientId> authorityKeys, int authorityThreshold) {
-        this(nonce, replicas, authorityKeys, authorityThreshold, List.of(), Charter.NONE);
+        this(nonce, replicas, authorityKeys, authorityThreshold, List.of(), Charter.NONE, /* listsClients= */ false);
     }
 
     private Genesis(
@@ -53,7 +54,12 @@ public final class Genesis {
             List<ClientId> authorityKeys,
             int authorityThreshold,
             List<ClientId> standbys,
-            Charter charter) {
+            Charter charter,
+            boolean listsClients) {
+        checkArgument(
+                !listsClients || (!authorityKeys.isEmpty() && charter.parties().isEmpty()),
+                "expected the authority of one owner to list the clients");
+        this.listsClients = listsClients;
         checkArgument(
                 charter.parties().isEmpty() || charter.parties().keySet().equals(ImmutableSet.copyOf(authorityKeys)),
                 "expected a party for each key of the authority");
@@ -102,6 +108,9 @@ public final class Genesis {
             hasher.addSized(ByteString.copyFromUtf8("standbys"));
             standbys.forEach(key -> hasher.add(key.key()));
         }
+        if (listsClients) {
+            hasher.addSized(ByteString.copyFromUtf8("listed clients"));
+        }
         // A hash of its own, so that no list of keys can be read as a charter.
         Digest keys = hasher.digest();
         return charter.equals(Charter.NONE)
@@ -115,12 +124,22 @@ public final class Genesis {
 
     /** The genesis of another group, which also has these standbys. Their ids follow those of the replicas. */
     public Genesis withStandbys(List<ClientId> keys) {
-        return new Genesis(nonce, replicas, authorityKeys, authorityThreshold, keys, charter);
+        return new Genesis(nonce, replicas, authorityKeys, authorityThreshold, keys, charter, listsClients);
     }
 
     /** The genesis of another group, whose id also covers these terms. */
     public Genesis withCharter(Charter terms) {
-        return new Genesis(nonce, replicas, authorityKeys, authorityThreshold, standbys, terms);
+        return new Genesis(nonce, replicas, authorityKeys, authorityThreshold, standbys, terms, listsClients);
+    }
+
+    /** The genesis of a group of one owner that begins by serving only permitted clients, or by serving every key. */
+    public Genesis withListedClients(boolean areListed) {
+        return new Genesis(nonce, replicas, authorityKeys, authorityThreshold, standbys, charter, areListed);
+    }
+
+    /** Whether a single owner has chosen to serve only permitted clients at first. Parties have no such choice. */
+    public boolean listsClients() {
+        return listsClients;
     }
 
     /** The group's parties, their settings and its origin. */

@@ -87,7 +87,7 @@ final class CoreState {
         configurations = new Configurations(genesis, governed, memberships, rules);
         permits = new PermitTable(space);
         parties = new PartyKeys(governed, configurations, permits);
-        permitted = new PermittedClients(governed, configurations, parties, permits);
+        permitted = new PermittedClients(genesis, governed, configurations, parties, permits);
         userCommands = new UserCommandIds(space, parties::clientOf, permits.quota());
         sweeps = new FormerPartyCleanup(governed, parties);
         approvals = new Approvals(governed, configurations);

@@ -87,7 +87,8 @@ final class LoadTarget implements AutoCloseable {
             }
         } catch (ClientNotPermittedException e) {
             if (keys.isEmpty()) {
-                throw new UsageException("the group serves only permitted keys: specify one with --as");
+                throw new UsageException(
+                        "the group serves only permitted keys: specify one with --as NAME, after 'kingcobra govern permit NAME'");
             }
             throw e;
         }

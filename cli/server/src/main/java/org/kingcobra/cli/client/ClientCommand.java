@@ -114,7 +114,8 @@ public final class ClientCommand extends Subcommand {
         } else if (words.get(0).equals("key")) {
             return key();
         }
-        connection.preferOwnKey(/* readsPrivateData= */ false);
+        connection.preferOwnKey(
+                /* onlyReads= */ Set.of("renew", "watch", "schema").contains(words.get(0)));
         if (words.get(0).equals("renew")) {
             return connected(client -> renew(client.client()));
         }
@@ -132,8 +133,7 @@ public final class ClientCommand extends Subcommand {
                 words.get(0).equals(Verb.CALL.word()) && connection.signer == null ? Verb.QUERY.word() : words.get(0);
         String line = Stream.concat(Stream.of(first), words.stream().skip(1)).collect(Collectors.joining(" "));
         Verb verb = checked(line);
-        connection.preferOwnKey(EnumSet.of(Verb.BALANCE, Verb.TRAIL, Verb.SHOW, Verb.CASES, Verb.VERDICTS)
-                .contains(verb));
+        connection.preferOwnKey(verb.isQuery());
         Path file = receipt;
         if (file != null) {
             OutputFile.check(file);

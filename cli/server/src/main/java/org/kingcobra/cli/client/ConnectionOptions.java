@@ -36,9 +36,8 @@ final class ConnectionOptions {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description =
-                    "sign requests with the key file NAME.p12; optional for public queries if the group serves all"
-                            + " clients")
+            description = "sign requests with the key file NAME.p12; a query of 'client' defaults to authority, if that"
+                    + " key is in the key folder")
     @Nullable
     String signer;
 
@@ -75,12 +74,12 @@ final class ConnectionOptions {
     }
 
     /**
-     * Without {@code --as}, a party signs with its own key, and a single owner reads private data with its own. A gateway must not
+     * Without {@code --as}, a party signs with its own key, and a single owner reads with its own. A gateway must not
      * call this, because it signs for other people.
      */
-    void preferOwnKey(boolean readsPrivateData) throws UsageException {
+    void preferOwnKey(boolean onlyReads) throws UsageException {
         if (signer == null && Files.exists(group.file())) {
-            signer = readsPrivateData && config().keys().has(GroupConfig.AUTHORITY)
+            signer = onlyReads && config().keys().has(GroupConfig.AUTHORITY)
                     ? GroupConfig.AUTHORITY
                     : config().partyKeyName().orElse(null);
         }
@@ -100,7 +99,8 @@ final class ConnectionOptions {
             return work.run(new TextClient(client, identity, names, allowed));
         } catch (ClientNotPermittedException e) {
             if (signer == null) {
-                throw new UsageException("the group serves only permitted keys: specify one with --as");
+                throw new UsageException(
+                        "the group serves only permitted keys: specify one with --as NAME, after 'kingcobra govern permit NAME'");
             }
             throw e;
         }

@@ -78,7 +78,7 @@ final class OnDemandValue<T> {
             cause = cause.getCause();
         }
         if (cause instanceof ClientNotPermittedException) {
-            return "The group serves only listed clients: start the console with --as and the name of a listed key.";
+            return "The group serves only listed clients: start the console with --as NAME, after 'kingcobra govern permit NAME'.";
         }
         return cause instanceof ClientException ? String.valueOf(cause.getMessage()) : cause.toString();
     }

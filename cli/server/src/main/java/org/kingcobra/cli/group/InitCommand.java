@@ -17,6 +17,7 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.admin.Consortium;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -35,6 +36,10 @@ import picocli.CommandLine.Option;
                 + " also generates all private keys. For a group of independent parties, each party first runs"
                 + " 'kingcobra party', and you pass the resulting cards with --cards.")
 public final class InitCommand extends Subcommand {
+    private static final String OPEN_RISKS = "this group is open: anybody who can reach a replica can call its services"
+            + " and read their public data. Keys cost nothing, so an attacker can also fill the storage, crowd out other"
+            + " clients, and return after a revocation. To close the group, run 'kingcobra govern clients listed'";
+
     @Mixin
     private NewGroupOptions target;
 
@@ -44,6 +49,12 @@ public final class InitCommand extends Subcommand {
             description = "the number of standby replicas, which take over from replicas that are proven faulty; they"
                     + " use the last entries of --hosts (default: 0)")
     private int standbys;
+
+    @Option(
+            names = "--open",
+            description = "serve every client key, so that anybody who can reach a replica can call the services and"
+                    + " fill the storage (default: serve only the keys that 'kingcobra govern permit' has listed)")
+    private boolean isOpen;
 
     @Mixin
     private CardOptions cards;
@@ -94,6 +105,9 @@ public final class InitCommand extends Subcommand {
 
     private int found(Consortium parties, Map<String, String> all) throws IOException {
         checkArgument(standbys == 0, "the cards define the standbys: see kingcobra party --standby");
+        checkArgument(
+                !isOpen,
+                "parties begin with listed clients: remove --open, and agree on 'kingcobra govern clients open' later");
         Path file = target.folder.resolve(GroupConfig.FILE_NAME);
         checkArgument(
                 !Files.exists(file), "%s exists: delete it if its group has never run, or choose another folder", file);
@@ -113,6 +127,11 @@ public final class InitCommand extends Subcommand {
                 .forEach((id, address) -> out().print((config.chain().newest().isStandby(id) ? "standby " : "replica ")
                         + id + " at " + address + " needs that file and " + config.keyFile("replica-" + id) + "\n"));
         out().print("client keys: " + String.join(", ", config.keys().names().keySet()) + "\n");
+        if (isOpen) {
+            warn(OPEN_RISKS);
+        } else {
+            out().print("The group serves only permitted keys. Once it runs, use: kingcobra govern permit NAME...\n");
+        }
         out().print(
                         "You hold every key, so you can forge any receipt. Parties that distrust each other use init --cards.\n");
         config.keys()
@@ -128,7 +147,8 @@ public final class InitCommand extends Subcommand {
                 target.folder,
                 all.subList(0, voters),
                 all.subList(voters, all.size()),
-                target.rules().orElseGet(GroupConfig.Rules::defaults));
+                target.rules().orElseGet(GroupConfig.Rules::defaults),
+                isOpen ? ClientPolicy.OPEN : ClientPolicy.LISTED);
         Map<String, ClientId> clients = new TreeMap<>(made.keys().names());
         for (String name : StandardServices.CLIENTS) {
             if (!clients.containsKey(name)) {

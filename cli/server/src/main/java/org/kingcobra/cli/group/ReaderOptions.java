@@ -2,6 +2,7 @@ package org.kingcobra.cli.group;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientOptions;
@@ -17,8 +18,8 @@ final class ReaderOptions {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "authenticate with the key file NAME.p12; required if the group serves only listed"
-                    + " clients (default for a party: authority)")
+            description = "authenticate with the key file NAME.p12, which the group must serve (default:"
+                    + " authority, if that key is in the key folder)")
     private Optional<String> name = Optional.empty();
 
     /** The named key, or else the authority's if it is here. */
@@ -28,10 +29,22 @@ final class ReaderOptions {
                         .map(config::identity));
     }
 
-    /** The named key, or else the party's, or else a new one. */
+    /** The named key, or else the authority's if it is here, or else a new one. */
     Identity identity(GroupConfig config) throws UsageException {
-        return GroupFileOptions.checked(
-                () -> name.or(config::partyKeyName).map(config::identity).orElseGet(Identities::generate));
+        return operator(config).orElseGet(Identities::generate);
+    }
+
+    /** Like {@link #identity}, for a command that still works if the default key cannot be read. */
+    Identity identityOrNew(GroupConfig config, Consumer<String> warnings) throws UsageException {
+        try {
+            return identity(config);
+        } catch (UsageException e) {
+            if (name.isPresent()) {
+                throw e;
+            }
+            warnings.accept("continuing without a key: " + e.getMessage());
+            return Identities.generate();
+        }
     }
 
     /** Throws a {@link ClientException} if no quorum answers in time, or the group does not serve the key. */

@@ -127,7 +127,7 @@ public final class StatusCommand extends Subcommand {
             throw new UsageException("invalid --wait: expected 0 or more seconds, got " + waitSeconds);
         }
         GroupConfig config = group.load();
-        Identity identity = reader.identity(config);
+        Identity identity = reader.identityOrNew(config, this::warn);
         GroupStatus status = poll(config, identity);
         List<String> notes = new ArrayList<>(StorageLines.of(status));
         StatusDetections detections = new StatusDetections(notes::add);
@@ -233,7 +233,7 @@ public final class StatusCommand extends Subcommand {
             return Optional.of(record);
         } catch (ClientNotPermittedException e) {
             notes.add("Convictions are not shown, because the group serves only listed clients: specify a key with"
-                    + " --as.");
+                    + " --as NAME, after 'kingcobra govern permit NAME'.");
         } catch (ClientException | RefusedException e) {
             notes.add("Convictions are not shown, because they could not be read: " + e.getMessage());
         }

@@ -86,7 +86,7 @@ class ConsoleIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws IOException {
         folder = temporary;
-        config = GroupConfig.create(folder, FreeAddresses.of(4));
+        config = LoopbackGroup.createOpen(folder, FreeAddresses.of(4));
         config.keys().saveName("alice", ConsoleTown.key("alice"));
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         config.save(file);

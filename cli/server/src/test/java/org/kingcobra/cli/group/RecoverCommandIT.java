@@ -3,6 +3,7 @@ package org.kingcobra.cli.group;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
@@ -15,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
@@ -24,6 +26,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.Backups;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.archive.backup.LogOwner;
@@ -67,7 +70,7 @@ class RecoverCommandIT {
     }
 
     private LoopbackGroup startOld() throws InterruptedException {
-        LoopbackGroup group = new LoopbackGroup(GroupConfig.create(folder.resolve("old"), FreeAddresses.of(1)));
+        LoopbackGroup group = new LoopbackGroup(LoopbackGroup.createOpen(folder.resolve("old"), FreeAddresses.of(1)));
         group.start(NOTES).awaitReady().client(ALICE).call(new Add());
         expect(0, "backup --config ~/old/group.yaml --out ~/stale");
         return group;
@@ -189,10 +192,13 @@ class RecoverCommandIT {
                 Backups.OldGroup.embedded(authority),
                 new Backups.NewGroup(folder.resolve("in-java"), FreeAddresses.of(1)),
                 NOTES);
-        expect(0, move, "Clients keep their keys");
+        expect(0, move, "Clients keep their keys", "govern permit NAME");
         try (LoopbackGroup group = recovered()) {
             group.start(Iterables.getOnlyElement(StandardServices.mounts(group.config.services())), NOTES);
-            Client client = group.awaitReady().client(keys.identity("application"));
+            GroupAuthority owner = new GroupAuthority(group.awaitReady().client(authority));
+            assertThrows(ClientNotPermittedException.class, () -> group.client(ALICE));
+            owner.permit(ALICE);
+            Client client = group.client(keys.identity("application"));
             assertEquals(1, RequestIds.call(client, "first", new Add()));
             assertEquals(3, client.call(new Add()));
         }

@@ -26,10 +26,6 @@ class WrongKeyFolderIT {
         config.save(file);
         try (LoopbackGroup group = new LoopbackGroup(config).start(IdempotencyService.mount())) {
             group.awaitReady();
-            assertEquals(
-                    ExitCode.OK,
-                    CommandRun.of("govern", "--config=" + file, "clients", "listed")
-                            .status());
 
             CommandRun run = CommandRun.of("govern", "--config=" + file, "--keys=" + other, "refresh");
 

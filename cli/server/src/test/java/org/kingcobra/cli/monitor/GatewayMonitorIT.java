@@ -49,7 +49,7 @@ class GatewayMonitorIT {
     void probesAndMetricsFollowTheGroup(@TempDir Path folder) throws Exception {
         assertEquals(
                 0,
-                CommandRun.of("init", "--dir=" + folder, "--replicas=1", "--hosts=" + FreeAddresses.hosts(1))
+                CommandRun.of("init", "--open", "--dir=" + folder, "--replicas=1", "--hosts=" + FreeAddresses.hosts(1))
                         .status());
         Address monitor = FreeAddresses.next();
         Address api = FreeAddresses.next();

@@ -82,6 +82,11 @@ class RunningGroupIT {
                 Stream.concat(Splitter.on(' ').splitToStream(line), options).toArray(String[]::new));
     }
 
+    private void permit(String... names) {
+        Stream<String> command = Stream.of("govern", "--config=" + folder.resolve(GroupConfig.FILE_NAME), "permit");
+        CommandRun.succeed(Stream.concat(command, Stream.of(names)).toArray(String[]::new));
+    }
+
     private static String get(MonitorServer monitor, String path) throws IOException {
         HttpURLConnection http = (HttpURLConnection)
                 URI.create("http://127.0.0.1:" + monitor.port() + path).toURL().openConnection(Proxy.NO_PROXY);
@@ -148,8 +153,10 @@ class RunningGroupIT {
                 .results()
                 .toList();
         assertEquals(4, steps.size());
+        permit("alice", "bob");
         steps.forEach(step -> assertEquals(new CommandRun(0, step.group(2), ""), run(step.group(1))));
         assertEquals(run("client key carol").out(), run("client key carol").out());
+        permit("carol");
         assertEquals(
                 new CommandRun(1, "", "kingcobra: REFUSED NOT_THE_AUTHORITY" + System.lineSeparator()),
                 run("client --as carol mint 1 carol"));

@@ -24,6 +24,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.DurationText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ProgressPrinter;
@@ -159,8 +160,10 @@ public final class MeritCommand extends Subcommand {
         GroupConfig group = GroupFileOptions.checked(() -> GroupConfig.load(file));
         Map<ClientId, String> names = new TreeMap<>();
         group.keys().names().forEach((name, key) -> names.putIfAbsent(key, name));
-        try (Client client =
-                Clients.connect(group, group.partyKeyName().map(group::identity).orElseGet(Identities::generate))) {
+        Identity reader = GroupFileOptions.checked(() -> group.keys().has(GroupConfig.AUTHORITY)
+                ? group.identity(GroupConfig.AUTHORITY)
+                : Identities.generate());
+        try (Client client = Clients.connect(group, reader)) {
             client.awaitConnected();
             Map<ClientId, String> clients = ConsoleSnapshot.byClient(client::call, names);
             Function<ClientId, String> name = key -> clients.getOrDefault(key, CourtCommands.subject(key));

@@ -76,7 +76,7 @@ class RecoveryIT {
 
     @Test
     void theLedgerOutlivesAllFourFoldersByABackupAndThreeByTheFourth() throws Exception {
-        run(0, "init", "--dir", file("old"), "--heap-mb", "512", "--hosts", FreeAddresses.hosts(4));
+        run(0, "init", "--open", "--dir", file("old"), "--heap-mb", "512", "--hosts", FreeAddresses.hosts(4));
         GroupConfig old = start("old", 4);
         ClientId alice = old.identity("alice").id();
         AtomicLong acknowledged = new AtomicLong();

@@ -127,7 +127,7 @@ public class StoredGroupIT {
                 rules.batchEnvelopesMax(),
                 rules.envelopeBytesMax(),
                 1);
-        try (LoopbackGroup group = new LoopbackGroup(GroupConfig.create(folder, FreeAddresses.of(1), small))) {
+        try (LoopbackGroup group = new LoopbackGroup(LoopbackGroup.createOpen(folder, FreeAddresses.of(1), small))) {
             group.start(id -> ReplicaOptions.DEFAULT.withHistory(history), mounts().toArray(Mount[]::new))
                     .awaitReady();
             group.client(MINT).call(new Mint(2_000, 1, ALICE.id()));

@@ -56,7 +56,8 @@ public record GroupRecord(
             List<ClientId> standbys,
             List<String> parties,
             List<String> operators,
-            Optional<Digest> origin) {}
+            Optional<Digest> origin,
+            boolean listsClients) {}
 
     /** The data that a tool needs to mount these services again. */
     public static List<ServiceRecordProto> servicesOf(List<Mount> mounts) {
@@ -148,7 +149,8 @@ public record GroupRecord(
                 genesis.standbys(),
                 List.copyOf(genesis.charter().parties().values()),
                 genesis.charter().operators(),
-                genesis.charter().origin()));
+                genesis.charter().origin(),
+                genesis.listsClients()));
     }
 
     /** Keeps the links of the chain that prove themselves. Throws {@link IllegalArgumentException} for a malformed genesis. */
@@ -158,7 +160,8 @@ public record GroupRecord(
         Streams.forEachPair(stored.authorityKeys.stream(), stored.parties.stream(), parties::put);
         Genesis genesis = new Genesis(stored.nonce, stored.replicas, stored.authorityKeys, stored.authorityThreshold)
                 .withStandbys(stored.standbys)
-                .withCharter(new Charter(parties, stored.operators, stored.settings, stored.origin));
+                .withCharter(new Charter(parties, stored.operators, stored.settings, stored.origin))
+                .withListedClients(stored.listsClients);
         return new GroupRecord(genesis, ConfigurationChain.of(genesis), stored.rules, stored.services, stored.settings)
                 .knowing(stored.chain);
     }

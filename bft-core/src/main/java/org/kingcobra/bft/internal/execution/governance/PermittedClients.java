@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
 
 /** Decides which keys the group serves. It keeps the {@link ClientPolicy} as replicated state. */
 public final class PermittedClients {
@@ -29,23 +30,27 @@ public final class PermittedClients {
 
     private final PartyKeys parties;
 
-    public PermittedClients(StateSpace space, Configurations configurations, PartyKeys parties, PermitTable permits) {
+    private final Genesis genesis;
+
+    public PermittedClients(
+            Genesis genesis, StateSpace space, Configurations configurations, PartyKeys parties, PermitTable permits) {
+        this.genesis = genesis;
         this.parties = parties;
         this.configurations = configurations;
         this.policy = space.cell(
                 "client-policy",
                 Codec.message(ClientPolicyProto.parser(), same -> same, same -> same),
                 ClientPolicyProto.newBuilder()
-                        .setRestricted(
-                                !configurations.chain().newest().parties().isEmpty())
+                        .setRestricted(genesis.listsClients()
+                                || !genesis.charter().parties().isEmpty())
                         .build());
         this.permits = permits;
         this.formerAuthority = space.map("former-authority", Codec.CLIENT, Codec.LONG);
     }
 
-    /** Takes over the policy of a recovered group. */
+    /** Takes over the policy of a recovered group, unless the new genesis lists the clients. */
     public void inherit(PermittedClients old) {
-        policy.set(old.policy.get());
+        policy.set(genesis.listsClients() ? policy.get() : old.policy.get());
 
         old.formerAuthority.view().forEach(formerAuthority::put);
         old.configurations

@@ -137,7 +137,8 @@ public final class BackupProvider implements Backups.Provider {
                 succession.map(proof -> Charter.NONE.withOrigin(proof.origin())).orElse(Charter.NONE);
         Genesis genesis = GroupFolder.newGenesis(
                         rules.commitIn(Identities.nonce()), ids, voters, Optional.of(authority))
-                .withCharter(charter);
+                .withCharter(charter)
+                .withListedClients(known.config().isEmpty()); // Only its own process could reach an embedded group.
         Map<ClientId, ByteString> consents = new TreeMap<>();
         known.authority().stream()
                 .filter(key -> authority.includes(key.id()))

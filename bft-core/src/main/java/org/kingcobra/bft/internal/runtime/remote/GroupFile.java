@@ -52,6 +52,8 @@ final class GroupFile {
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
 """;
 
+    private static final String LISTED = "listed";
+
     private GroupFile() {}
 
     static GroupConfig read(Path file) {
@@ -91,11 +93,16 @@ final class GroupFile {
         for (int i = 0; i < names.size(); i++) {
             parties.put(authority.get(i), names.get(i));
         }
+        Optional<String> clients = first.optionalText("clients");
+        checkArgument(
+                clients.orElse(LISTED).equals(LISTED),
+                "the field 'clients' cannot be edited: restore the file, and use 'kingcobra govern clients'");
         return new Genesis(bytes(first.text("nonce")), List.copyOf(keys.values()), authority, threshold)
                 .withStandbys(
                         first.words("standbys").stream().map(GroupFile::key).toList())
                 .withCharter(
-                        new Charter(parties, first.words("operators"), settings, succession.map(Succession::origin)));
+                        new Charter(parties, first.words("operators"), settings, succession.map(Succession::origin)))
+                .withListedClients(clients.isPresent());
     }
 
     private static Succession succession(Section fields, Path folder) {
@@ -192,6 +199,9 @@ final class GroupFile {
                     config.genesis().standbys().stream()
                             .map(key -> hex(key.key()))
                             .collect(Collectors.joining(" ")));
+        }
+        if (config.genesis().listsClients()) {
+            first.put("clients", LISTED);
         }
         Charter charter = config.genesis().charter();
         if (!charter.parties().isEmpty()) {

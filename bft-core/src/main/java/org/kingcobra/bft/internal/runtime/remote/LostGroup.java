@@ -182,6 +182,11 @@ public final class LostGroup {
             warnings.add("The storage limit falls from " + storedMebibytesMax() + " to " + rules.storedMebibytesMax()
                     + " MiB, which suits the new heap. To raise it again, see docs/how-to/raise-limits.md.");
         }
+        if (genesis.listsClients()) {
+            warnings.add(
+                    "The networked group serves only permitted clients. Once it runs, use 'kingcobra govern permit NAME'"
+                            + " for each key that has no permit yet.");
+        }
         long newest = chain().newest().number();
         if (old.configuration() < newest) {
             warnings.add("The keys of configuration " + old.configuration()

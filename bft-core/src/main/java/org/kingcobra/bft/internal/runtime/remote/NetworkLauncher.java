@@ -28,6 +28,7 @@ import org.kingcobra.bft.internal.execution.typed.MountChecks;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.storage.state.StateImage;
+import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Address;
 import org.kingcobra.bft.model.ClientId;
@@ -53,7 +54,12 @@ public final class NetworkLauncher implements Replicas.Networking {
     }
 
     @Override
-    public GroupConfig create(Path folder, List<Address> replicas, List<Address> standbys, GroupConfig.Rules rules) {
+    public GroupConfig create(
+            Path folder,
+            List<Address> replicas,
+            List<Address> standbys,
+            GroupConfig.Rules rules,
+            ClientPolicy clients) {
         List<Identity> keys = Stream.generate(Identities::generate)
                 .limit((long) new GroupSize(replicas.size()).n() + standbys.size())
                 .toList();
@@ -63,7 +69,8 @@ public final class NetworkLauncher implements Replicas.Networking {
                         rules.commitIn(Identities.nonce()),
                         ids.subList(0, replicas.size()),
                         Optional.of(authority.id()))
-                .withStandbys(ids.subList(replicas.size(), ids.size()));
+                .withStandbys(ids.subList(replicas.size(), ids.size()))
+                .withListedClients(clients != ClientPolicy.OPEN);
         SortedMap<Integer, Address> addresses = new TreeMap<>();
         Stream.concat(replicas.stream(), standbys.stream())
                 .forEach(address -> addresses.put(addresses.size(), address));

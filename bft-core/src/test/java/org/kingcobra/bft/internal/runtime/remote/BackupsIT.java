@@ -254,7 +254,7 @@ class BackupsIT {
                 usual.batchEnvelopesMax(),
                 usual.envelopeBytesMax(),
                 usual.storedMebibytesMax());
-        GroupConfig config = GroupConfig.create(folder.resolve("large"), FreeAddresses.of(1), tinyPages);
+        GroupConfig config = LoopbackGroup.createOpen(folder.resolve("large"), FreeAddresses.of(1), tinyPages);
         Path file = folder.resolve("backup");
         try (LoopbackGroup large = new LoopbackGroup(config)) {
             Client alice = large.start(Chronicle.MOUNT).awaitReady().client(ALICE);

@@ -51,7 +51,8 @@ class CatchUpProgressIT {
             begun.complete(true);
             mayEnd.join();
         };
-        try (var group = new LoopbackGroup(GroupConfig.create(folder, FreeAddresses.of(4), FREQUENT_CHECKPOINTS))) {
+        try (var group =
+                new LoopbackGroup(LoopbackGroup.createOpen(folder, FreeAddresses.of(4), FREQUENT_CHECKPOINTS))) {
             for (int id = 0; id < 3; id++) {
                 group.join(id, ReplicaOptions.DEFAULT, Mount.of(() -> new WatchedCounter(() -> {})));
             }

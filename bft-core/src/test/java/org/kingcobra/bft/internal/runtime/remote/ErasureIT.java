@@ -73,7 +73,7 @@ class ErasureIT {
     @Test
     void aPartlyRestartedIdleGroupErasesFromItsFoldersANewBackupAndAJoiningReplica(
             @TempDir Path folder, @TempDir Path before) throws Exception {
-        GroupConfig config = GroupConfig.create(
+        GroupConfig config = LoopbackGroup.createOpen(
                 folder,
                 FreeAddresses.of(4),
                 new GroupConfig.Rules(4, 16, 1_000, 8 << 20, 64 << 10, 16, 1 << 20, 1_024));

@@ -38,8 +38,8 @@ class RaisedLimitIT {
 
     @Test
     void theAuthorityRaisesTheLimitsOfAGroupOnANetwork(@TempDir Path folder) throws Exception {
-        GroupConfig config =
-                GroupConfig.create(folder.resolve("old"), FreeAddresses.of(1), GroupConfig.Rules.forHeap(128 << 20));
+        GroupConfig config = LoopbackGroup.createOpen(
+                folder.resolve("old"), FreeAddresses.of(1), GroupConfig.Rules.forHeap(128 << 20));
         Identity authority = config.identity(GroupConfig.AUTHORITY);
         try (LoopbackGroup group = new LoopbackGroup(config).start(IDS).awaitReady()) {
             Client client = group.client(authority);

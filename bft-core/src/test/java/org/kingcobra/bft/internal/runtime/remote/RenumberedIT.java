@@ -26,7 +26,7 @@ class RenumberedIT {
     @Test
     void aGroupAnswersAtTheAddressesOfItsFileWhenAllOrderedOnesAreGone(@TempDir Path folder)
             throws InterruptedException {
-        GroupConfig config = GroupConfig.create(folder, FreeAddresses.of(4));
+        GroupConfig config = LoopbackGroup.createOpen(folder, FreeAddresses.of(4));
         try (LoopbackGroup group = new LoopbackGroup(config)) {
             Client client = group.start(COUNTER).awaitReady().client(config.identity("authority"));
             GroupAuthority authority = new GroupAuthority(client);

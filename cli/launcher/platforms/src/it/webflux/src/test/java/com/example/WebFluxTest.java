@@ -20,7 +20,6 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Replicas;
 import org.springframework.boot.SpringApplication;
@@ -62,7 +61,7 @@ class WebFluxTest {
                 running.register(Replicas.join(config, id, Mount.of(Guestbook::new))::close);
             }
             ClientOptions patient = ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(2));
-            try (Client alice = Clients.connect(config, Identities.generate(), patient)) {
+            try (Client alice = Clients.connect(config, config.identity(GroupConfig.AUTHORITY), patient)) {
                 alice.execute("Alice was here");
                 ask();
                 assertEquals("Alice was here\nand again\n", alice.execute("and again").text());
