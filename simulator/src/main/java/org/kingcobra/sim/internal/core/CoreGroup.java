@@ -82,14 +82,15 @@ final class CoreGroup {
         named.addAll(clients);
     }
 
-    /** In one group of three, a party runs each replica. */
+    /** In one group of three, a party runs each replica. One in four of the others begins with listed clients. */
     private Genesis drawGenesis(ByteString nonce, int replicas, RandomStream random) {
         List<ClientId> voters = newKeys(replicas + random.pick(List.of(0, 0, 1, 3, 3)));
         List<ClientId> standbys = newKeys(random.below(4));
         if (random.below(3) > 0 || voters.size() > Authority.KEYS_MAX) {
             List<ClientId> holders = newKeys(random.pick(List.of(1, 2, 3, 3, 4)));
             return new Genesis(nonce, voters, holders, 1 + random.below(Math.min(3, holders.size())))
-                    .withStandbys(standbys);
+                    .withStandbys(standbys)
+                    .withListedClients((nonce.byteAt(7) & 3) == 0);
         }
         SortedMap<ClientId, String> parties = new TreeMap<>();
         newKeys(voters.size()).forEach(key -> parties.put(key, "party-" + parties.size()));

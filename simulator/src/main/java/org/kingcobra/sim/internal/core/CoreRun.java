@@ -93,7 +93,7 @@ final class CoreRun {
         this.group = new CoreGroup(scenario.seed(), scenario.replicas());
         this.executor = group.newExecutor(group.genesis);
         this.restarted = group.newExecutor(group.genesis);
-        this.model = new CoreModel(() -> group.keys, group.rules);
+        this.model = new CoreModel(() -> group.keys, group.rules, group.genesis.listsClients());
         this.checks = new ExecutionChecks(
                 group.keys.configuration(),
                 group.rules,

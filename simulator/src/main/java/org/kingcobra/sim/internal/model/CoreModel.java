@@ -102,10 +102,11 @@ public final class CoreModel {
      * A model of a group at its genesis.
      *
      * @param keys verifies signatures, and names the genesis and the history
+     * @param listsClients whether a single owner's genesis lists the clients
      */
-    public CoreModel(Supplier<Membership> keys, ExecutionLimits rules) {
+    public CoreModel(Supplier<Membership> keys, ExecutionLimits rules, boolean listsClients) {
         this.members = new ModelMembers(keys.get(), rules);
-        this.authority = new ModelAuthority(members);
+        this.authority = new ModelAuthority(members, listsClients);
         this.evidence = new ModelEvidence(keys, members);
         this.convictions = new ModelConvictions(members);
         this.versions = new ModelVersions(members);

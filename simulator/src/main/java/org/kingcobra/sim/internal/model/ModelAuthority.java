@@ -35,10 +35,10 @@ final class ModelAuthority {
 
     private final Map<Long, Executed> executed = new TreeMap<>();
 
-    ModelAuthority(ModelMembers members) {
+    ModelAuthority(ModelMembers members, boolean listsClients) {
         this.members = members;
         this.policy = ClientPolicyProto.newBuilder()
-                .setRestricted(!members.newest().parties().isEmpty())
+                .setRestricted(listsClients || !members.newest().parties().isEmpty())
                 .build();
     }
 
