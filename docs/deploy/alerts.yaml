@@ -194,7 +194,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The store '{{ $labels.store }}' is 40 % full, and a single client can use only half of it. Remove entries, or raise its capacity."
+          summary: "The store '{{ $labels.store }}' is 40 % full, and in an open group a single key can use only half of it. Remove entries, or raise its capacity."
       - alert: KingCobraHeapFillsUp
         expr: sum by (job, instance) (jvm_memory_used_bytes{job=~"kingcobra.*", area="heap"}) / sum by (job, instance) (jvm_memory_max_bytes{area="heap"}) > 0.85
         for: 10m
@@ -251,6 +251,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The group is ordering duplicate requests, or requests from keys that belong to no party. Check on the dashboard which replica leads at those times."
+      - alert: KingCobraShareFillsUp
+        expr: quantile by (job, party) (0.5, kingcobra_party_stored_bytes / kingcobra_party_share_bytes) > 0.7
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.party }} has filled {{ $value | humanizePercentage }} of its share of the storage. Run kingcobra govern clients, or raise the storage limit."
       - alert: KingCobraPartySuspended
         expr: quantile by (job, party) (0.5, kingcobra_party_suspended) > 0
         labels: {severity: warning}

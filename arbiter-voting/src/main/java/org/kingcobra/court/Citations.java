@@ -14,6 +14,8 @@ import org.kingcobra.court.CourtCommands.StoredCitation;
  * them. Each client that reads them computes its own, starting from the members that it trusts.
  */
 final class Citations {
+    private static final int CITATION_BYTES = 192;
+
     private record Edge(ClientId from, ClientId to) {}
 
     private final Members members;
@@ -49,6 +51,7 @@ final class Citations {
                     citations.withPrefix(call.client()).size() < CourtLimits.CITATIONS_PER_MEMBER,
                     CourtStatus.TOO_MANY_CITATIONS,
                     CourtReason.CITATIONS_FULL.with());
+            call.requireQuota(CITATION_BYTES);
             citations.put(edge, new StoredCitation(call.client(), key, cite.rating(), call.now()));
         }
     }

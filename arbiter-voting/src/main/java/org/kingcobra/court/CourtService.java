@@ -46,7 +46,7 @@ public final class CourtService implements Standing.Registry, MarketCourt {
     CourtService(Definition service, CourtRules rules, Court.Capacity capacity) {
         settings = new CourtSettings(service, service.setting("rules", rules));
         service.setting("limits", capacity);
-        // CourtLimits, EvidenceQuota and the market's quotas bound the maps. A quota here could prevent a defence.
+        // A quota on each write could prevent a defence. So a command that begins something new asks for its room.
         service.capacity(Long.MAX_VALUE);
         service.temporaryRefusals(CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL);
         service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);

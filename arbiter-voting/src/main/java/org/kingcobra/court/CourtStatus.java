@@ -27,8 +27,8 @@ public enum CourtStatus {
     /** The key is not on the roll, or cannot be enrolled because the group does not serve it. */
     NOT_AN_ARBITER,
     /**
-     * The court has as many members or arbiters as {@link CourtLimits} allows, or this account holds as many
-     * as remain free. For a service's dispute, the claimant's own open disputes have used up its quota of evidence.
+     * The court has as many members or arbiters as {@link CourtLimits} allows, or this client's party has all members of its
+     * share.
      */
     COURT_FULL,
     /** The request has no dispute window, or that has ended. An expired request must also have been overtaken. */

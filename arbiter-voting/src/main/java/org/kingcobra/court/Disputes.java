@@ -254,8 +254,9 @@ public final class Disputes<K> {
      * @param evidence at most 16 KiB, which the two sides, their parties and the panel can read
      * @return the number of the case, which the parties need for their steps
      * @throws RefusedException with {@link CourtStatus#ALREADY_DISPUTED},
-     *     {@link CourtStatus#ACCUSES_ITSELF}, {@link CourtStatus#CLAIM_MALFORMED} or {@link CourtStatus#COURT_FULL}, or
-     *     with the ledger's refusal of the fee. Before the first clock reading, as in a new {@code ServiceHarness}, the
+     *     {@link CourtStatus#ACCUSES_ITSELF}, {@link CourtStatus#CLAIM_MALFORMED}, or with the ledger's refusal of the fee.
+     *     The claimant needs room in its storage quota, except for its only open dispute with at most 1 KiB of evidence.
+     *     Before the first clock reading, as in a new {@code ServiceHarness}, the
      *     refusal is {@link CourtStatus#AGREED_TIME_UNKNOWN}
      */
     public long open(Invocation call, K key, ClientId accused, String question, ByteString evidence) {
@@ -264,8 +265,11 @@ public final class Disputes<K> {
         });
         Ledger.requireKnown(accused, call); // A verdict may pay it.
         long number = call.call(new Offence.Ask(offence, accused, question, evidence, responseTime, allowsSplit));
-        keysByCase.put(number, key);
-        return number;
+        return call.withoutQuota(
+                () -> { // The court has decided whether the claimant has room.
+                    keysByCase.put(number, key);
+                    return number;
+                });
     }
 
     /**

@@ -16,10 +16,11 @@ import org.kingcobra.court.CourtSettings.CaseTerms;
  * handler fails.
  */
 final class ServiceDisputes {
-    /** A client's first open disputes need no quota if they are short, so the other clients of its party cannot use up its time to claim. */
-    private static final int GUARANTEED_CASES = 64;
+    /** A client's only open dispute needs no room if its evidence is this short. So nobody can use up its time to claim. */
+    private static final int SHORT_EVIDENCE_BYTES = 1 << 10;
 
-    private static final int GUARANTEED_EVIDENCE_BYTES = 1 << 10;
+    /** About the size of a case of five seats without its evidence. */
+    private static final int CASE_BYTES = 2 << 10;
 
     private record Delivery(long caseNumber, String owner) {}
 
@@ -27,15 +28,13 @@ final class ServiceDisputes {
     private final Fees fees;
 
     /** Counts each dispute until its verdict is delivered. */
-    private final EvidenceQuota quota;
-
     private final ServiceMap<ClientId, Integer> openCounts;
+
     private final ServiceMap<Long, Verdict> undelivered;
 
     ServiceDisputes(Definition service, Members members, Fees fees) {
         this.members = members;
         this.fees = fees;
-        quota = new EvidenceQuota(service, "open-evidence");
         openCounts = service.map("open-disputes", ClientId.class, Integer.class);
         undelivered = service.map("undelivered-verdicts", Long.class, Verdict.class);
         service.timer(Delivery.class, this::deliver);
@@ -60,13 +59,10 @@ final class ServiceDisputes {
                 Optional.empty(),
                 ask.evidence(),
                 Optional.empty());
-        ClientId account = quota.add(number, matter);
-        boolean isGuaranteed = ask.evidence().size() <= GUARANTEED_EVIDENCE_BYTES
-                && openCounts.getOrDefault(call.client(), 0) < GUARANTEED_CASES;
-        call.require(
-                isGuaranteed || !quota.isExceeded(account),
-                CourtStatus.COURT_FULL,
-                CourtReason.DISPUTES_FULL.with(GUARANTEED_EVIDENCE_BYTES, GUARANTEED_CASES));
+        if (ask.evidence().size() > SHORT_EVIDENCE_BYTES || openCounts.contains(call.client())) {
+            call.requireQuota(
+                    (long) CASE_BYTES + ask.question().length() + ask.evidence().size());
+        }
         count(call.client(), 1);
         CourtRules rules = members.rules();
         CaseTerms terms = new CaseTerms(rules.feePerSeat(), rules.responseTimeFor(ask.responseTime()));
@@ -90,7 +86,6 @@ final class ServiceDisputes {
 
     /** The timer's client is the claimant. */
     private void deliver(Delivery delivery, Invocation call) {
-        quota.remove(delivery.caseNumber);
         Verdict verdict = undelivered.remove(delivery.caseNumber).orElseThrow();
         count(call.client(), -1);
         call.deliver(delivery.owner, new Disputes.Decided(verdict));

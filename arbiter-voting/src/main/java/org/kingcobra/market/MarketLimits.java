@@ -7,7 +7,8 @@ import org.kingcobra.bft.service.LeasedMap;
  * The limits that bound the size of the market's replicated state.
  *
  * <p>A trade is charged to the storage quota of its buyer's account. Every other entry is leased: it remains until its
- * owner removes it, or until it is evicted from a full table. See {@link LeasedMap}.
+ * owner removes it, or until it is evicted from a full table. Except for offers, the size of a table limits only keys
+ * without a permit. The storage quota limits the others. See {@link LeasedMap}.
  */
 public final class MarketLimits {
     public static final int NAME_CHARACTERS = 64;
@@ -101,6 +102,11 @@ public final class MarketLimits {
     }
 
     static LeasedMap.Terms leases(int inAll, int perClient) {
-        return new LeasedMap.Terms(inAll, perClient, Long.MAX_VALUE, GRACE_MICROS);
+        return new LeasedMap.Terms(inAll, perClient, Long.MAX_VALUE, GRACE_MICROS, /* sparesPermitted= */ true);
+    }
+
+    /** An order reads all offers of its type, so each offer takes a place. */
+    static LeasedMap.Terms leasesOfOffers() {
+        return new LeasedMap.Terms(OFFERS, OFFERS_PER_CLIENT, Long.MAX_VALUE, GRACE_MICROS);
     }
 }

@@ -55,7 +55,7 @@ final class OfferCatalog {
                 "offers",
                 OfferKey.class,
                 StoredOffer.class,
-                MarketLimits.leases(MarketLimits.OFFERS, MarketLimits.OFFERS_PER_CLIENT),
+                MarketLimits.leasesOfOffers(),
                 (offer, call) -> MarketEvents.removed(
                         Removal.Kind.OFFER, offer.key().type().number(), offer.owner(), call));
         types = service.leasedMap(

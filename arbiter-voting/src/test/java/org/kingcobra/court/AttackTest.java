@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.advice.Qos;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.model.Digest;
@@ -164,8 +165,8 @@ class AttackTest {
         Party asker = court.party("asker", 100);
         RequestId request = puppet.buy(court.seller("seller", 100), GOOD);
         court.harness.service(Park.class).storage.limitTo(1);
-        IntStream.range(0, 64).forEach(i -> puppet.client.call(new Accuse()));
-        assertRefused(CourtStatus.COURT_FULL, puppet.client, new Accuse());
+        puppet.client.call(new Accuse());
+        assertRefused(CoreStatus.STORAGE_QUOTA_EXHAUSTED, puppet.client, new Accuse());
 
         puppet.dispute(request);
         asker.client.call(new Accuse());

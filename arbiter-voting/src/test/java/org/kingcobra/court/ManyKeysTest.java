@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.court.CourtCommands.Concede;
@@ -104,25 +105,18 @@ class ManyKeysTest {
     }
 
     @Test
-    void theKeysOfAPartyShareItsQuotaOfEvidenceAndAVerdictFreesIt() {
-        Client accused = market.client("sam");
-        Accuse accuse = new Accuse(accused.id(), "x".repeat(CourtLimits.EVIDENCE_BYTES));
+    void theKeysOfAPartyShareItsRoomForEvidence() {
+        Accuse accuse = new Accuse(market.client("sam").id(), "x".repeat(CourtLimits.EVIDENCE_BYTES));
         Client first = member("eve 1");
         Client second = member("eve 2");
-        long oldest = first.call(accuse);
         fillQuota(first, accuse);
-        assertRefused(CourtStatus.COURT_FULL, second, accuse);
 
-        accused.call(new Concede(oldest));
-        market.harness.advance(Duration.ofSeconds(1));
-        second.call(accuse);
-        assertRefused(CourtStatus.COURT_FULL, first, accuse);
-
+        assertRefused(CoreStatus.STORAGE_QUOTA_EXHAUSTED, second, accuse);
         buyer.call(accuse);
     }
 
     @Test
-    void aFellowCustomerCannotGetAShortClaimRefused() {
+    void aFullShareRefusesNoClientsOnlyShortClaim() {
         Client accused = market.client("sam");
         Accuse brief = new Accuse(accused.id(), "digest");
         Client stager = member("eve 1");
@@ -130,17 +124,16 @@ class ManyKeysTest {
         fillQuota(stager, new Accuse(accused.id(), "x".repeat(CourtLimits.EVIDENCE_BYTES)));
         fillQuota(stager, brief);
 
-        long oldest = honest.call(brief);
-        IntStream.range(1, 64).forEach(i -> honest.call(brief));
-        assertRefused(CourtStatus.COURT_FULL, honest, brief);
-        accused.call(new Concede(oldest));
+        long first = honest.call(brief);
+        assertRefused(CoreStatus.STORAGE_QUOTA_EXHAUSTED, honest, brief);
+        accused.call(new Concede(first));
         market.harness.advance(Duration.ofSeconds(1));
         honest.call(brief);
     }
 
     private static void fillQuota(Client claimant, Accuse accuse) {
         assertTrue(IntStream.range(0, 100)
-                .anyMatch(i -> claimant.submit(accuse).join().is(CourtStatus.COURT_FULL)));
+                .anyMatch(i -> claimant.submit(accuse).join().is(CoreStatus.STORAGE_QUOTA_EXHAUSTED)));
     }
 
     @Test
@@ -149,7 +142,7 @@ class ManyKeysTest {
         Client stager = member("eve 1");
         long honest = buyer.call(new Accuse(accused.id(), "photo"));
         accused.call(new Concede(honest));
-        for (int i = 0; i < 8; i++) {
+        for (int i = 0; i < 16; i++) {
             long number = stager.call(new Accuse(accused.id(), "x".repeat(CourtLimits.EVIDENCE_BYTES)));
             accused.call(new Contest(number));
             assertTrue(market.storedBytes(accused.id()) < CourtLimits.EVIDENCE_BYTES);
@@ -157,7 +150,7 @@ class ManyKeysTest {
             market.harness.advance(Duration.ofSeconds(1));
         }
         List<Verdict> kept = accused.call(new CourtCommands.ListDecisions(Long.MAX_VALUE));
-        assertEquals(List.of(4, honest), List.of(kept.size(), kept.get(3).number()));
+        assertEquals(List.of(9, honest), List.of(kept.size(), kept.get(8).number()));
     }
 
     @Test

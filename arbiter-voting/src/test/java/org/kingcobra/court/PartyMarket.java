@@ -10,8 +10,10 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.StorageBudget;
+import org.kingcobra.bft.internal.storage.store.StorageUsage;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
@@ -24,7 +26,7 @@ import org.kingcobra.market.MarketService;
 /** A ledger, a market and a court of five parties, with little storage. A key's name begins with that of its party. */
 final class PartyMarket {
     static final long STORAGE_BYTES = 1 << 20;
-    static final int MEMBERS = 32;
+    static final int MEMBERS = 64;
     static final ImmutableList<String> ARBITERS =
             IntStream.range(0, 7).mapToObj(i -> "judge " + i).collect(ImmutableList.toImmutableList());
 
@@ -39,7 +41,7 @@ final class PartyMarket {
     /** Convicts a client by a proof. */
     record Convict(ClientId offender, ClientId victim) implements Command<Done> {}
 
-    private record Probe(StorageBudget storage) {}
+    private record Probe(StorageBudget storage, StorageUsage usage) {}
 
     PartyMarket() {
         ClientId mint = CourtFixture.key("judge");
@@ -55,8 +57,8 @@ final class PartyMarket {
                 Services.mount("probe", service -> {
                     declareAccuse(service);
                     declareConvict(service);
-                    return new Probe(
-                            Services.unwrap(service, StateSpace.class).journal().storage());
+                    Journal journal = Services.unwrap(service, StateSpace.class).journal();
+                    return new Probe(journal.storage(), StorageUsage.of(journal));
                 }));
         storage = harness.service(Probe.class).storage;
         storage.limitTo(STORAGE_BYTES);
@@ -100,6 +102,6 @@ final class PartyMarket {
     }
 
     long storedBytes(ClientId key) {
-        return storage.heldBy(storage.accounts().of(key));
+        return harness.service(Probe.class).usage.heldBy(storage.accounts().of(key));
     }
 }

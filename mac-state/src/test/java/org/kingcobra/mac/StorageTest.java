@@ -31,6 +31,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.ClientRequests.StorageOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -62,7 +63,11 @@ class StorageTest {
     }
 
     private long chargedTo(Identity party) {
-        return cast.storage().heldBy(cast.storage().accounts().of(party.id()));
+        return cast.harness
+                .client(party)
+                .call(new StorageOf(List.of(party.id())))
+                .get(0)
+                .bytes();
     }
 
     /** Sends commands until 20 have been refused, and returns the number of the others. */

@@ -12,6 +12,7 @@ import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.schema.Namespace;
 
 /**
@@ -37,7 +38,10 @@ public final class ClientRequests {
 
     /**
      * From a party or its registrar: serve a client as one of that party. It answers with the client's id, and is safe to repeat.
-     * Only the party itself reinstates a revoked client, so that nobody escapes by signing up again. The first consent still holds then.
+     * A registrar's new client is a {@linkplain Permit.Role#CUSTOMER customer}.
+     *
+     * <p>From the party, it also reinstates a revoked client, and from a recovery registrar a revoked customer. The first consent still
+     * holds then. Other registrars are refused, so that nobody escapes by signing up again.
      *
      * @param key a new key, or the current key of a client that was revoked, or whose party has left
      * @param recovery a later permit cannot change it
@@ -63,7 +67,8 @@ public final class ClientRequests {
     }
 
     /**
-     * From a party or its registrar: stop serving a client of that party, and end its role. It keeps all that it owns.
+     * From a party: stop serving one of its clients, which keeps all that it owns, and is no registrar any more.
+     * A recovery registrar may send it for a customer.
      * If a party names another party's client, this proposes a ban.
      */
     public record RevokeClient(ClientId client) implements Command<Done> {}
@@ -71,7 +76,7 @@ public final class ClientRequests {
     /**
      * Gives a client a new key. The client keeps its id, its state and its sanctions, and the old key can send nothing afterwards.
      * The standard services no longer accept its signatures either, such as payment slips that are still unredeemed.
-     * The client's current key may send it. With {@link KeyRecovery#BY_PARTY}, so may the party and its recovery registrars.
+     * The client's current key may send it. With {@link KeyRecovery#BY_PARTY}, so may the party, and its recovery registrars for a customer.
      *
      * @param client the client's id
      * @param newKey a key that has never been used in this group, not even as a payee. A service that keeps something for
@@ -95,12 +100,29 @@ public final class ClientRequests {
         }
     }
 
-    /** From a party: make one of its permitted clients a registrar, or an ordinary client again. */
+    /** From a party: make one of its permitted clients a registrar, a customer or an ordinary client. */
     public record AssignRole(ClientId client, Permit.Role role) implements Command<Done> {}
 
     /**
+     * From a party: set how much a client may store in all services together (docs/reference/shares.md). A client that is above its
+     * new allowance keeps its data.
+     *
+     * @param client one of the party's clients; empty for all its customers that have no allowance of their own
+     * @param bytes at least 1,024, or 0 to restore the default
+     */
+    public record SetAllowance(Optional<ClientId> client, long bytes) implements Command<Done> {}
+
+    /**
+     * Asks for the bytes that clients store in all services, and for their limits: the allowance, or else the party's share. The answer
+     * has the order of the clients. It is refused as {@link CoreStatus#NOT_A_READER} unless the reader is each client or its party.
+     *
+     * @param clients at most 128
+     */
+    public record StorageOf(List<ClientId> clients) implements Query<List<Usage>> {}
+
+    /**
      * From a party, after a theft: revoke its clients whose {@linkplain Permit#issuer issuer} acted from a batch on, and has since lost its
-     * right. It answers with those of one page. Their storage quota is returned if the issuer is a former key of the party, or is banned.
+     * right. It answers with those of one page. Their bytes no longer count for the party if the issuer is a former key of the party, or is banned.
      *
      * @param after empty at first, and then {@link PermitPage#next}
      */

@@ -9,6 +9,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param key the only key that can sign for the client now
  * @param party empty in a group of one owner, where the authority has the party's role
  * @param recovery the client has chosen it with its consent
+ * @param allowanceBytes the storage allowance that its party has set for this client; 0 if it has set none
  * @param issuer the key that last permitted or revoked the client, assigned its role or replaced its lost key
  * @param batch the batch in which the issuer did that
  * @param replacements the number of the client's former keys
@@ -20,6 +21,7 @@ public record Permit(
         State state,
         Role role,
         KeyRecovery recovery,
+        long allowanceBytes,
         ClientId issuer,
         long batch,
         long replacements) {
@@ -29,7 +31,7 @@ public record Permit(
         PERMITTED,
         /** Its party has revoked it, and may permit it again. */
         REVOKED,
-        /** As {@link #REVOKED}, but outside its party's storage quota. */
+        /** As {@link #REVOKED}, but its bytes no longer count for its party. */
         DROPPED,
         /** The parties have revoked it together, and only they together can permit it again. */
         BANNED,
@@ -37,12 +39,15 @@ public record Permit(
         UNLISTED
     }
 
-    /** What a client may do to the other clients of its party. No role approves proposals, or reads a client's data. */
+    /** The relation of a client to its party. No role approves proposals, or reads another client's data. */
     public enum Role {
+        /** A registrar has permitted it, so it may be anybody. It has its party's storage allowance for customers. */
+        CUSTOMER,
+        /** The party's own key has permitted it, and only that key manages it. */
         CLIENT,
-        /** It permits and revokes clients that are no registrars. */
+        /** It adds customers. */
         REGISTRAR,
-        /** It also replaces their lost keys. */
+        /** It also revokes and reinstates customers, and replaces their lost keys. */
         RECOVERY_REGISTRAR
     }
 
@@ -52,5 +57,41 @@ public record Permit(
         NONE,
         /** The party can replace the key, and can therefore also take all that the client owns. */
         BY_PARTY
+    }
+
+    /** The record of a key that nobody has permitted. */
+    public static Permit unlisted(ClientId key) {
+        return new Permit(key, key, "", State.UNLISTED, Role.CLIENT, KeyRecovery.NONE, 0, key, 0, 0);
+    }
+
+    /** Whether a registrar has permitted the client, and its party has not given it another role since. */
+    public boolean isCustomer() {
+        return role == Role.CUSTOMER;
+    }
+
+    /** Whether the client may add customers. */
+    public boolean isRegistrar() {
+        return role.compareTo(Role.REGISTRAR) >= 0;
+    }
+
+    /** A copy with another state and role. */
+    public Permit with(State nextState, Role nextRole) {
+        return new Permit(
+                client, key, party, nextState, nextRole, recovery, allowanceBytes, issuer, batch, replacements);
+    }
+
+    /** A copy with another allowance. */
+    public Permit withAllowance(long bytes) {
+        return new Permit(client, key, party, state, role, recovery, bytes, issuer, batch, replacements);
+    }
+
+    /** A copy with a further key. */
+    public Permit withNextKey(ClientId next) {
+        return new Permit(client, next, party, state, role, recovery, allowanceBytes, issuer, batch, replacements + 1);
+    }
+
+    /** A copy with another issuer. */
+    public Permit issuedBy(ClientId nextIssuer, long inBatch) {
+        return new Permit(client, key, party, state, role, recovery, allowanceBytes, nextIssuer, inBatch, replacements);
     }
 }

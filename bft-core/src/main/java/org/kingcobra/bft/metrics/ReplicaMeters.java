@@ -142,6 +142,7 @@ public final class ReplicaMeters implements MeterBinder {
     private void bindParty(MeterRegistry registry, String party) {
         bindUsage(registry, party, "keys", "Clients of a party", PartyUsage::clients);
         bindUsage(registry, party, "stored.bytes", "Bytes that a party stores", PartyUsage::storedBytes);
+        bindUsage(registry, party, "share.bytes", "Bytes that a party may store", PartyUsage::shareBytes);
         bindUsage(registry, party, "ordered.bytes", "Ordered bytes that a party has signed", PartyUsage::orderedBytes);
         bindUsage(
                 registry,

@@ -5,13 +5,19 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.math.LongMath;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.storage.state.Holder;
 import org.kingcobra.bft.internal.storage.store.SortKey;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.service.Leases.Admission;
+import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * A map whose entries clients hold on lease, such as topics or queues. Each entry has an owner, their number is bounded,
  * and an unused one expires. {@link Definition#leasedMap} makes it. The idle time counts as a delay of {@link Invocation#after} does.
+ *
+ * <p>Each party has a fixed share of the places, and each customer a fixed part of that (docs/reference/shares.md). A lease within a
+ * share is displaced only after its owner is revoked. The following rules are for the keys that a group serves without a permit.
  *
  * <p>When all leases are taken, a newcomer displaces a lease whose owner has less {@linkplain StakeRegistry stake} per lease than the newcomer
  * will have. The owner with the least yields first, and among equals the newest lease.
@@ -28,12 +34,20 @@ public final class LeasedMap<K, V> {
      * @param placesPerOwner the most leases of one owner
      * @param idleMicros the running time after which an unused lease expires; {@link Long#MAX_VALUE} for never
      * @param graceMicros the running time for which an unused lease is safe from owners with equal stake
+     * @param sparesPermitted whether a client with a permit takes no place, so that only its storage allowance and
+     *     {@code placesPerOwner} limit it. Use it if no handler reads all entries, and no lease expires
      */
-    public record Terms(int places, int placesPerOwner, long idleMicros, long graceMicros) {
+    public record Terms(int places, int placesPerOwner, long idleMicros, long graceMicros, boolean sparesPermitted) {
+        /** Terms under which each lease takes a place. */
+        public Terms(int places, int placesPerOwner, long idleMicros, long graceMicros) {
+            this(places, placesPerOwner, idleMicros, graceMicros, /* sparesPermitted= */ false);
+        }
+
         /**
          * Checks the terms.
          *
-         * @throws IllegalArgumentException if a count is below 1, or the grace is not from 0 to the idle time
+         * @throws IllegalArgumentException if a count is below 1, the grace is not from 0 to the idle time, or a lease
+         *     without a place could expire
          */
         public Terms {
             checkArgument(
@@ -46,19 +60,27 @@ public final class LeasedMap<K, V> {
                     "expected a grace of 0 to %s us, got %s",
                     idleMicros,
                     graceMicros);
+            checkArgument(
+                    !sparesPermitted || idleMicros == Long.MAX_VALUE,
+                    "expected leases that never expire where clients with a permit take no place");
         }
     }
 
     /**
      * An entry that has ended without its owner's command.
      *
-     * @param hasExpired true if it was unused for too long, false if an owner with more stake displaced it
+     * @param hasExpired true if it was unused for too long, false if another owner displaced it
      */
     public record Removed<K, V>(K key, V value, ClientId owner, boolean hasExpired) {}
 
     private final ServiceMap<K, V> entries;
 
     private final Leases<SortKey> leases;
+    /** The owners of the leases that take no place. Their number has no limit, so they lie on disk. */
+    private final ServiceMap<K, ClientId> unplaced;
+
+    private final ServiceMap<ClientId, Integer> unplacedCounts;
+    private final Terms terms;
     private final long idleMicros;
     private final DelayStarts delays;
     private final BiConsumer<Removed<K, V>, Invocation> onRemoval;
@@ -70,6 +92,14 @@ public final class LeasedMap<K, V> {
             BiConsumer<Removed<K, V>, Invocation> onRemoval) {
         this.entries = entries;
         this.leases = new Leases<>(entries.state().space(), entries.name(), SortKey.CODEC, terms);
+        this.unplaced = entries.sibling("$owners", ClientId.class);
+        this.unplacedCounts = new ServiceMap<>(
+                entries.state(),
+                entries.name() + "$counts",
+                entries.since(),
+                RecordCodec.of(ClientId.class),
+                RecordCodec.of(Integer.class));
+        this.terms = terms;
         this.idleMicros = terms.idleMicros();
         this.delays = delays;
         this.onRemoval = onRemoval;
@@ -87,10 +117,35 @@ public final class LeasedMap<K, V> {
         if (!entries.admitsWrite()) {
             return;
         }
-        Leases.Outcome<SortKey> outcome =
-                leases.open(entries.sortKey(key), call.client(), call.runningMicros(), call.context()::stake);
-        call.require(outcome.admission() != Admission.QUOTA_EXHAUSTED, ownerHasTooMany);
-        call.require(outcome.admission() != Admission.FULL, full);
+        Holder holder = entries.state().space().journal().storage().holderOf(call.client());
+        if (terms.sparesPermitted() && holder.share().isPresent()) {
+            long held = leases.placesOf(call.client()) + unplacedCounts.getOrDefault(call.client(), 0);
+            call.require(held < terms.placesPerOwner(), ownerHasTooMany);
+            entries.put(key, value);
+            // A handler may catch a refusal and go on, so only the first write can be refused.
+            var unused = call.withoutQuota(() -> {
+                unplaced.put(key, call.client());
+                return unplacedCounts.update(call.client(), 0, count -> count + 1);
+            });
+            return;
+        }
+        Leases.Outcome<SortKey> outcome = leases.open(
+                entries.sortKey(key), call.client(), call.runningMicros(), call.context()::stake, call::isRevoked);
+        switch (outcome.admission()) {
+            case QUOTA_EXHAUSTED -> throw new RefusedException(ownerHasTooMany);
+            case ALLOWANCE_EXHAUSTED ->
+                throw new RefusedException(
+                        ownerHasTooMany, CoreReason.PLACES_OF_CLIENT_TAKEN.with(leases.allowedPlaces(holder)));
+            case SHARE_EXHAUSTED ->
+                throw new RefusedException(
+                        full,
+                        holder.partyName().isEmpty()
+                                ? ""
+                                : CoreReason.PLACES_OF_PARTY_TAKEN.with(
+                                        holder.partyName(), leases.sharedPlaces(holder)));
+            case FULL -> throw new RefusedException(full);
+            case ADMITTED -> {}
+        }
         outcome.displaced()
                 .ifPresent(displaced -> removed(
                         entries.keyCodec().decode(displaced),
@@ -99,6 +154,12 @@ public final class LeasedMap<K, V> {
                         call));
         entries.put(key, value);
         beginIdleTime(call);
+    }
+
+    private void countDown(ClientId owner) {
+        if (unplacedCounts.update(owner, 0, count -> count - 1) == 0) {
+            unplacedCounts.remove(owner);
+        }
     }
 
     /**
@@ -123,7 +184,9 @@ public final class LeasedMap<K, V> {
     /** Removes an entry without calling the listener, and returns its value if there was one. */
     public Optional<V> remove(K key) {
         Optional<V> old = entries.remove(key);
-        old.ifPresent(unused -> leases.close(entries.sortKey(key)));
+        if (old.isPresent()) {
+            unplaced.remove(key).ifPresentOrElse(this::countDown, () -> leases.close(entries.sortKey(key)));
+        }
         return old;
     }
 
@@ -142,7 +205,7 @@ public final class LeasedMap<K, V> {
 
     /** The owner of an entry; empty if the key has none. */
     public Optional<ClientId> owner(K key) {
-        return leases.owner(entries.sortKey(key));
+        return leases.owner(entries.sortKey(key)).or(() -> unplaced.get(key));
     }
 
     /** All entries, to read. Remove them with {@link #remove}, not through this view. */

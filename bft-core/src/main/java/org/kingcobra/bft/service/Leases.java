@@ -2,19 +2,20 @@ package org.kingcobra.bft.service;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.Accounts;
+import org.kingcobra.bft.internal.storage.state.Holder;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.StorageBudget;
@@ -32,11 +33,18 @@ final class Leases<K extends Comparable<K>> {
     /** The cost in steps of examining one lease when all are taken. */
     private static final int SCAN_STEPS = 16;
 
+    /** See {@link Holder#partOf}. */
+    private static final int USEFUL_PLACES = 16;
+
     /** Whether a lease was granted. */
     enum Admission {
         ADMITTED,
         /** The owner has the most leases that one owner may have. */
         QUOTA_EXHAUSTED,
+        /** The owner has all places that its allowance gives it. */
+        ALLOWANCE_EXHAUSTED,
+        /** The owner's party has all places of its share. */
+        SHARE_EXHAUSTED,
         /** All leases are taken, and none yields to this owner. */
         FULL
     }
@@ -53,25 +61,30 @@ final class Leases<K extends Comparable<K>> {
         }
     }
 
-    private record Lease(ClientId owner, long openedMicros, long usedMicros) {
+    /** @param sharer the account whose share has this place */
+    private record Lease(ClientId owner, ClientId sharer, long openedMicros, long usedMicros) {
         static final Codec<Lease> CODEC = new Codec<>() {
             @Override
             public ByteString encode(Lease value) {
                 return value.owner
                         .key()
+                        .concat(value.sharer.key())
                         .concat(Codec.LONG.encode(value.openedMicros))
                         .concat(Codec.LONG.encode(value.usedMicros));
             }
 
             @Override
             public Lease decode(ByteString bytes) throws MalformedStateException {
-                if (bytes.size() != ClientId.BYTES + 2 * Long.BYTES) {
+                if (bytes.size() != 2 * ClientId.BYTES + 2 * Long.BYTES) {
                     throw new MalformedStateException(
-                            "expected an owner and two times, got " + bytes.size() + " bytes");
+                            "expected two accounts and two times, got " + bytes.size() + " bytes");
                 }
-                ByteBuffer times = bytes.substring(ClientId.BYTES).asReadOnlyByteBuffer();
+                ByteBuffer times = bytes.substring(2 * ClientId.BYTES).asReadOnlyByteBuffer();
                 return new Lease(
-                        Codec.CLIENT.decode(bytes.substring(0, ClientId.BYTES)), times.getLong(), times.getLong());
+                        Codec.CLIENT.decode(bytes.substring(0, ClientId.BYTES)),
+                        Codec.CLIENT.decode(bytes.substring(ClientId.BYTES, 2 * ClientId.BYTES)),
+                        times.getLong(),
+                        times.getLong());
             }
         };
     }
@@ -109,8 +122,9 @@ final class Leases<K extends Comparable<K>> {
     private final ReplicatedMap<K, Lease> leases;
     private final ReplicatedMap<Use<K>, Long> uses;
     private final ReplicatedMap<ClientId, Long> owned;
+    private final ReplicatedMap<ClientId, Long> shared;
 
-    /** Declares three collections in the space, whose names begin with {@code collection}. */
+    /** Declares four collections in the space, whose names begin with {@code collection}. */
     Leases(StateSpace space, String collection, Codec<K> keys, Terms terms) {
         this.terms = terms;
         this.work = space.work();
@@ -118,6 +132,7 @@ final class Leases<K extends Comparable<K>> {
         this.leases = space.map(collection + ".leases", keys, Lease.CODEC);
         this.uses = space.map(collection + ".uses", Use.codec(keys), Codec.LONG);
         this.owned = space.map(collection + ".owned", Codec.CLIENT, Codec.LONG);
+        this.shared = space.map(collection + ".shared", Codec.CLIENT, Codec.LONG);
     }
 
     /**
@@ -125,94 +140,116 @@ final class Leases<K extends Comparable<K>> {
      *
      * @param nowMicros running time
      * @param stakes each client's stake, usually {@code Context::stake}
+     * @param isRevoked whether the group no longer serves a client
      */
-    Outcome<K> open(K key, ClientId owner, long nowMicros, ToLongFunction<ClientId> stakes) {
+    Outcome<K> open(
+            K key, ClientId owner, long nowMicros, ToLongFunction<ClientId> stakes, Predicate<ClientId> isRevoked) {
         check(!leases.contains(key), "%s has a lease already", key);
-        long others = owned.getOrDefault(owner, 0L);
-        if (others >= terms.placesPerOwner()) {
+        Holder holder = group.holderOf(owner);
+        if (placesOf(owner) >= terms.placesPerOwner()) {
             return Outcome.refused(Admission.QUOTA_EXHAUSTED);
+        } else if (placesOf(owner) >= allowedPlaces(holder)) {
+            return Outcome.refused(Admission.ALLOWANCE_EXHAUSTED);
         }
         Optional<K> displaced = Optional.empty();
-        Optional<ClientId> formerOwner = Optional.empty();
-        if (leases.size() >= terms.places()) {
-            displaced = yielding(owner, nowMicros, stakes);
-            if (displaced.isEmpty()) {
-                return Outcome.refused(Admission.FULL);
-            }
-            formerOwner = owner(displaced.get());
-            close(displaced.get());
+        boolean isShareTaken = holder.share().isPresent() && excessOf(holder) >= 0;
+        if (isShareTaken) {
+            displaced = newestOf(lease -> lease.sharer.equals(holder.sharer()) && isRevoked.test(lease.owner) ? 1 : 0);
+        } else if (leases.size() >= terms.places()) {
+            displaced = holder.share().isPresent()
+                    ? newestOf(this::excessOf)
+                    : weakest(stakes.applyAsLong(owner) / (placesOf(owner) + 1), nowMicros, stakes);
         }
-        put(key, new Lease(owner, nowMicros, nowMicros));
-        owned.put(owner, owned.getOrDefault(owner, 0L) + 1);
+        if (displaced.isEmpty() && (isShareTaken || leases.size() >= terms.places())) {
+            return Outcome.refused(isShareTaken ? Admission.SHARE_EXHAUSTED : Admission.FULL);
+        }
+        Optional<ClientId> formerOwner = displaced.flatMap(this::owner);
+        displaced.ifPresent(this::close);
+        put(key, new Lease(owner, holder.sharer(), nowMicros, nowMicros));
+        add(owned, owner, 1);
+        add(shared, holder.sharer(), 1);
         return new Outcome<>(Admission.ADMITTED, displaced, formerOwner);
     }
 
-    /** Each party has a share of the places. Its leases within that never yield, and it takes back the rest of it from the others. */
-    private Optional<K> yielding(ClientId owner, long nowMicros, ToLongFunction<ClientId> stakes) {
-        Accounts accounts = group.accounts();
-        Map<ClientId, Long> held = new TreeMap<>();
-        if (accounts.partyCount() > 0) {
-            work.spend((long) SCAN_STEPS * (owned.size() + leases.size()));
-            owned.view().forEach((key, places) -> held.merge(accounts.of(key), places, Long::sum));
-        }
-        ToLongFunction<ClientId> excess = key ->
-                held.getOrDefault(accounts.of(key), 0L) - accounts.equalPart(accounts.of(key), terms.places() / 2);
-        if (excess.applyAsLong(owner) < 0) {
-            return leases.view().entrySet().stream()
-                    .map(each ->
-                            new Standing<>(excess.applyAsLong(each.getValue().owner), each.getValue(), each.getKey()))
-                    .max(Comparator.<Standing<K>>comparingLong(Standing::share)
-                            .thenComparingLong(each -> each.lease.openedMicros))
-                    .map(Standing::key);
-        }
-        return weakest(
-                stakes.applyAsLong(owner) / (placesOf(owner) + 1),
-                nowMicros,
-                stakes,
-                key -> held.isEmpty() || excess.applyAsLong(key) > 0);
+    /** The most places of a client by its allowance. */
+    long allowedPlaces(Holder holder) {
+        return holder.partOf(terms.places(), USEFUL_PLACES, group.bytesMax());
     }
 
-    /** The lease that yields to a newcomer with this stake per lease. */
-    private Optional<K> weakest(
-            long stake, long nowMicros, ToLongFunction<ClientId> stakes, Predicate<ClientId> mayYield) {
-        work.spend((long) SCAN_STEPS * (owned.size() + leases.size()));
-        Map<ClientId, Long> shares = shares(stakes);
+    /** The places in the share of a client's party. A share that is not empty has at least one. */
+    long sharedPlaces(Holder holder) {
+        return holder.share()
+                .filter(share -> share.numerator() > 0)
+                .map(share -> Math.max(1, share.of(terms.places())))
+                .orElse(0L);
+    }
+
+    private long excessOf(Holder holder) {
+        return shared.getOrDefault(holder.sharer(), 0L) - sharedPlaces(holder);
+    }
+
+    /** The places beyond a share that a lease stands for. It is outside any share if its owner has none, or has changed its party. */
+    private long excessOf(Lease lease) {
+        Holder holder = group.holderOf(lease.owner);
+        return holder.sharer().equals(lease.sharer) ? excessOf(holder) : shared.getOrDefault(lease.sharer, 0L);
+    }
+
+    /** The newest lease with the highest rank, if that is above 0. */
+    private Optional<K> newestOf(ToLongFunction<Lease> rank) {
+        return ranked(rank)
+                .filter(each -> each.rank > 0)
+                .max(Comparator.<Standing<K>>comparingLong(Standing::rank)
+                        .thenComparingLong(each -> each.lease.openedMicros))
+                .map(Standing::key);
+    }
+
+    /** The lease that yields to a key without a share that has this stake per lease. A lease within a share never does. */
+    private Optional<K> weakest(long stake, long nowMicros, ToLongFunction<ClientId> stakes) {
         long[] opened =
                 leases.view().values().stream().mapToLong(Lease::openedMicros).toArray();
         Arrays.sort(opened);
         long laterHalfMicros = opened[opened.length / 2];
-        return leases.view().entrySet().stream()
-                .filter(candidate -> mayYield.test(candidate.getValue().owner))
-                .map(candidate -> new Standing<>(
-                        shares.getOrDefault(candidate.getValue().owner, 0L), candidate.getValue(), candidate.getKey()))
+        return ranked(lease ->
+                        excessOf(lease) > 0 ? stakes.applyAsLong(lease.owner) / placesOf(lease.owner) : Long.MAX_VALUE)
                 .filter(candidate -> {
                     boolean isUnused = candidate.lease.usedMicros <= nowMicros - terms.graceMicros();
                     boolean isOfTheLaterHalf = candidate.lease.openedMicros >= laterHalfMicros;
-                    return candidate.share < stake
-                            ? isUnused || isOfTheLaterHalf
-                            : candidate.share == stake && isUnused;
+                    return candidate.rank < stake ? isUnused || isOfTheLaterHalf : candidate.rank == stake && isUnused;
                 })
-                .min(Comparator.<Standing<K>>comparingLong(Standing::share)
+                .min(Comparator.<Standing<K>>comparingLong(Standing::rank)
                         .thenComparingLong(
                                 candidate -> -candidate.lease.openedMicros)) // Among equals, the first key wins.
                 .map(Standing::key);
     }
 
-    /** Each owner's stake per lease. */
-    private Map<ClientId, Long> shares(ToLongFunction<ClientId> stakes) {
-        Map<ClientId, Long> shares = new TreeMap<>();
-        owned.view().forEach((owner, places) -> shares.put(owner, stakes.applyAsLong(owner) / places));
-        return shares;
+    /** All leases with their ranks. The function runs once for each owner and share. */
+    private Stream<Standing<K>> ranked(ToLongFunction<Lease> rank) {
+        work.spend((long) SCAN_STEPS * (owned.size() + leases.size()));
+        Table<ClientId, ClientId, Long> ranks = TreeBasedTable.create();
+        return leases.view().entrySet().stream().map(each -> {
+            Lease lease = each.getValue();
+            long figure = ranks.row(lease.owner).computeIfAbsent(lease.sharer, unused -> rank.applyAsLong(lease));
+            return new Standing<>(figure, lease, each.getKey());
+        });
     }
 
     /** A lease, and the figure of its owner by which it is ranked. */
-    private record Standing<K>(long share, Lease lease, K key) {}
+    private record Standing<K>(long rank, Lease lease, K key) {}
+
+    private static void add(ReplicatedMap<ClientId, Long> counts, ClientId account, long change) {
+        long next = counts.getOrDefault(account, 0L) + change;
+        if (next == 0) {
+            counts.remove(account);
+        } else {
+            counts.put(account, next);
+        }
+    }
 
     /** Records that a lease was used. An unknown key is ignored. */
     void use(K key, long nowMicros) {
         leases.get(key)
                 .filter(lease -> nowMicros > lease.usedMicros)
-                .ifPresent(lease -> put(key, new Lease(lease.owner, lease.openedMicros, nowMicros)));
+                .ifPresent(lease -> put(key, new Lease(lease.owner, lease.sharer, lease.openedMicros, nowMicros)));
     }
 
     private void put(K key, Lease lease) {
@@ -230,12 +267,8 @@ final class Leases<K extends Comparable<K>> {
         Lease lease = leases.get(key).orElseThrow();
         leases.remove(key);
         uses.remove(new Use<>(lease.usedMicros, key));
-        long left = owned.get(lease.owner).orElseThrow() - 1;
-        if (left == 0) {
-            owned.remove(lease.owner);
-        } else {
-            owned.put(lease.owner, left);
-        }
+        add(owned, lease.owner, -1);
+        add(shared, lease.sharer, -1);
         check(leases.size() == uses.size(), "%s leases and %s uses", leases.size(), uses.size());
     }
 

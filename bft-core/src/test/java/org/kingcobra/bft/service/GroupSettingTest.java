@@ -65,6 +65,7 @@ class GroupSettingTest {
         assertEquals(9, restored.call(new Show()));
         assertEquals(
                 List.of(
+                        new ChangeSetting.ActiveSetting("host", "storageWeights", "a:1,b:1,c:1"),
                         new ChangeSetting.ActiveSetting("idempotency", "requestIdBytes", "0"),
                         new ChangeSetting.ActiveSetting("idempotency", "requestIdSeconds", "86400"),
                         new ChangeSetting.ActiveSetting("shop", "shop.max", "9")),

@@ -36,7 +36,7 @@ class InvocationTest {
         private final ServiceMap<Long, String> texts;
 
         Notes(Definition service) {
-            service.capacity(16_000);
+            service.capacity(8_000L * 8 / 7 * 2); // Each of the two parties has 8,000 bytes.
             texts = service.map("texts", Long.class, String.class);
             service.action(Store.class, (store, call) -> store(call));
             service.action(Run.class, (run, call) -> script.accept(call));

@@ -33,7 +33,7 @@ class LeasesTest {
     }
 
     private Outcome<String> open(String key, ClientId owner, long now) {
-        return leases.open(key, owner, now, client -> stakes.getOrDefault(client, 0L));
+        return leases.open(key, owner, now, client -> stakes.getOrDefault(client, 0L), client -> false);
     }
 
     private void fillByOtherClients(long now) {

@@ -40,7 +40,7 @@ class StoredMapLimitsTest {
     record New(int number, @Since(2) long added) {}
 
     private <V> ServiceMap<String, V> mapOf(Class<V> values, long capacityBytes) {
-        StateSpace space = new StateSpace("store", journal);
+        StateSpace space = new StateSpace("store " + journal.storage().usage().size(), journal);
         AtomicReference<ServiceMap<String, V>> map = new AtomicReference<>();
         Mount mount = Services.mount("store", service -> {
             service.capacity(capacityBytes);

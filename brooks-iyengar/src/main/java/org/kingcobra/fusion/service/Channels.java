@@ -32,7 +32,7 @@ final class Channels {
         Channel channel = nextEpoch(name, create.rules(), call);
         state.channels.put(name, channel);
         GraceClock clock = GraceClock.start(create.rules().closeRule(), call);
-        state.timings.put(name, new Timing(channel.config().epoch(), call.quotaAccount(), clock));
+        state.timings.put(name, new Timing(channel.config().epoch(), state.timers.accountOf(call), clock));
         state.beginEpoch(channel, 0, call.now());
         return channel.config();
     }

@@ -48,9 +48,6 @@ final class FusionLimits {
     /** A timer or a submission closes no further round after this many sensors times rounds. That leaves work for accusations. */
     static final int READINGS_CLOSED_AT_ONCE = 1_024;
 
-    /** The storage quota, which alone limits the number of channels. */
-    static final long CAPACITY_BYTES = 2L << 30;
-
     // Steps of work beside the changes of state, as CommandCostsIT measures them.
 
     /** The cost of hashing, indexing and copying the rules of a channel, without its sensors. */

@@ -15,7 +15,7 @@ import org.kingcobra.bft.service.TimerId;
 /**
  * The timers that close rounds. A service's channel has one timer, in that service's queue of due work.
  *
- * <p>Clients' channels share the fusion service's queue. There each storage account has one timer for all its channels,
+ * <p>Clients' channels share the fusion service's queue. There each party, or key without one, has one timer for all its channels,
  * which moves to the end of the queue after a bounded turn. So a flood delays another account by one turn at most.
  */
 final class RoundTimers {
@@ -50,11 +50,16 @@ final class RoundTimers {
                 .isPresent();
     }
 
+    /** The account in whose turn the caller's channels are served. */
+    long accountOf(Invocation call) {
+        return service.accountOf(call.client()).key().asReadOnlyByteBuffer().getLong();
+    }
+
     /** Whether another account's deleted channel of this name still has rounds, which must not use the caller's turns. */
     boolean isUsedByAnother(String channel, Invocation call) {
         return clientChannels
                 .get(channel)
-                .filter(due -> due.account != call.quotaAccount())
+                .filter(due -> due.account != accountOf(call))
                 .isPresent();
     }
 

@@ -126,6 +126,8 @@ public final class StandardServices {
             service.action(ClientRequests.RevokeClient.class, (revoke, call) -> {});
             service.action(ClientRequests.ReplaceKey.class, (replace, call) -> {});
             service.action(ClientRequests.AssignRole.class, (assign, call) -> {});
+            service.action(ClientRequests.SetAllowance.class, (set, call) -> {});
+            service.query(ClientRequests.StorageOf.class, query -> List.of());
             service.command(ClientRequests.DropPermits.class, (drop, call) -> none);
             service.query(ClientRequests.ClientOf.class, query -> query.key());
             service.query(ClientRequests.PermitOf.class, query -> Optional.empty());

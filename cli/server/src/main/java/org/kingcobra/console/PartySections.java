@@ -55,7 +55,7 @@ final class PartySections {
                         "Parties",
                         "Each party's use includes that of its clients.",
                         Html.table(
-                                List.of("Party", "Clients", "Stored", "Ordered", "State"),
+                                List.of("Party", "Clients", "Stored", "Share", "Ordered", "State"),
                                 state.usage().stream().map(this::use).toList()));
     }
 
@@ -64,6 +64,7 @@ final class PartySections {
                 name(usage.party()),
                 Html.number(usage.clients()),
                 Html.bytes(usage.storedBytes()),
+                Html.bytes(usage.shareBytes()),
                 Html.bytes(usage.orderedBytes()),
                 usage.isSuspended() ? "suspended" : "served");
     }

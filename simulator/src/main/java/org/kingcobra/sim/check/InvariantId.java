@@ -44,6 +44,7 @@ public enum InvariantId {
             "with timely links and no faulty node, replicas send at most n - 1 bytes for each byte that they order"),
     TRUE_RECORDS("a history or backup reproduces what the group executed, and a tampered copy yields no false result"),
     PARTY_SHARES("no party within its share is refused, kept waiting, or loses data"),
+    CUSTOMER_ROOM("a customer within its allowance, of a party within its share, is never refused for lack of room"),
     ONE_VOTE("no party has more than one vote in any configuration"),
     ERASURE("an erasure removes the bytes of removed data, and nothing else"),
     SLOW_DISK("a replica whose disk alone is slow does not lead, and no leader is blamed for it"),

@@ -107,4 +107,34 @@ final class MoneyBugs {
                         "the orders of one party lock all of a seller's cover",
                         new Edit("org.kingcobra.court.Warranties", "held <= free - amount", "amount <= free")));
     }
+
+    static List<PlantedBug> customers() {
+        String core = "org.kingcobra.bft.internal.execution.";
+        return List.of(
+                bug(
+                        "customer-spends-the-share",
+                        "a customer has no allowance, so it can use up the storage of its party",
+                        new Edit(core + "governance.Shares", "permit.isCustomer() ?", "false ?")),
+                bug(
+                        "rival-shrinks-a-share",
+                        "a party may hold as many bytes as remain free",
+                        new Edit(
+                                core + "typed.StorageQuota",
+                                "> scaled(share.of(group.bytesMax()), quarters)",
+                                "> group.bytesMax() - group.usedBytes()")),
+                bug(
+                        "sign-up-key-revokes",
+                        "a registrar can revoke a customer, which then cannot dispute",
+                        new Edit(
+                                core + "PermitService",
+                                "permit.party(), Role.RECOVERY_REGISTRAR)",
+                                "permit.party(), Role.REGISTRAR)")),
+                bug(
+                        "full-share-refuses-a-request-id",
+                        "a client without room cannot send a request id, not even to dispute",
+                        new Edit(
+                                "org.kingcobra.bft.idempotency.OutcomeStore",
+                                "!quota.fitsReserve(holder, bytes));",
+                                "true);")));
+    }
 }

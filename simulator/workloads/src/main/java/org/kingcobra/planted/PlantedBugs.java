@@ -37,6 +37,7 @@ public final class PlantedBugs {
             .addAll(MoneyBugs.escrows())
             .addAll(MoneyBugs.statements())
             .addAll(MoneyBugs.parties())
+            .addAll(MoneyBugs.customers())
             .addAll(ServiceBugs.verdicts())
             .addAll(ServiceBugs.delays())
             .build();

@@ -1,12 +1,14 @@
 package org.kingcobra.bft.internal.execution;
 
+import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.service.ChangeSetting.JAVA_RELEASE;
+import static org.kingcobra.bft.service.ChangeSetting.STORAGE_WEIGHTS;
 import static org.kingcobra.bft.service.ChangeSetting.STORED_MEBIBYTES_MAX;
 
-import com.google.common.collect.ImmutableMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
@@ -14,6 +16,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.governance.JavaRelease;
+import org.kingcobra.bft.internal.execution.governance.Shares;
 import org.kingcobra.bft.internal.execution.governance.StorageLimit;
 import org.kingcobra.bft.internal.execution.typed.ListLateWork;
 import org.kingcobra.bft.internal.execution.typed.RequestTarget;
@@ -27,8 +30,8 @@ import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.ChangeSetting.ActiveSetting;
 
 /**
- * The typed requests of the executor itself. It answers {@link ListLateWork}, and offers the {@link StorageLimit} and the
- * {@link JavaRelease} as group settings, through the same two requests as a service offers its settings. It passes the requests about clients to the
+ * The typed requests of the executor itself. It answers {@link ListLateWork}, and offers the {@link StorageLimit}, the weights of the
+ * {@link Shares} and the {@link JavaRelease} as group settings, through the same two requests as a service offers its settings. It passes the requests about clients to the
  * {@link PermitService}.
  */
 final class CoreSettings implements RequestTarget {
@@ -53,16 +56,20 @@ final class CoreSettings implements RequestTarget {
     public boolean handles(String name) {
         return clients.handlers().handles(name)
                 || name.equals(LATE_WORK)
-                || ((name.equals(COMMAND) || name.equals(QUERY)) && hasLimit());
+                || ((name.equals(COMMAND) || name.equals(QUERY)) && hasSettings());
     }
 
     @Override
     public boolean hasSetting(String name) {
-        return values().containsKey(name) && hasLimit();
+        return values().containsKey(name);
     }
 
     private boolean isAboutClients(NamedRequest request) {
         return clients.handlers().handles(request.name());
+    }
+
+    private boolean hasSettings() {
+        return hasLimit() || state.parties.partyCount() > 0;
     }
 
     private boolean hasLimit() {
@@ -73,7 +80,7 @@ final class CoreSettings implements RequestTarget {
     @Override
     public void describe(ApiSchema.Builder schema) {
         clients.handlers().describe(schema);
-        if (hasAuthority && hasLimit()) {
+        if (hasAuthority && hasSettings()) {
             schema.add(COMMAND, entry(ApiSchema.Kind.COMMAND, ChangeSetting.class, ActiveSetting.class));
             schema.add(
                     QUERY, entry(ApiSchema.Kind.QUERY, ChangeSetting.ListSettings.class, ChangeSetting.Settings.class));
@@ -97,6 +104,8 @@ final class CoreSettings implements RequestTarget {
         ChangeSetting change = decode(request);
         if (change.name().equals(JAVA_RELEASE)) {
             state.javaRelease.set(numberOf(change));
+        } else if (change.name().equals(STORAGE_WEIGHTS)) {
+            state.shares.setWeights(change.value());
         } else {
             state.storageLimit.raiseTo(numberOf(change));
         }
@@ -121,15 +130,22 @@ final class CoreSettings implements RequestTarget {
         return Reply.done(RecordCodec.of(ChangeSetting.Settings.class).encode(new ChangeSetting.Settings(all)));
     }
 
-    private Map<String, Long> values() {
-        long mebibytes = state.storageLimit.bytesMax() >> 20;
-        return state.javaRelease.get() == 0
-                ? ImmutableMap.of(STORED_MEBIBYTES_MAX, mebibytes)
-                : ImmutableMap.of(JAVA_RELEASE, state.javaRelease.get(), STORED_MEBIBYTES_MAX, mebibytes);
+    private Map<String, String> values() {
+        Map<String, String> values = new TreeMap<>();
+        if (hasLimit()) {
+            values.put(STORED_MEBIBYTES_MAX, Long.toString(state.storageLimit.bytesMax() >> 20));
+        }
+        if (hasLimit() && state.javaRelease.get() != 0) {
+            values.put(JAVA_RELEASE, Long.toString(state.javaRelease.get()));
+        }
+        if (state.parties.partyCount() > 0) {
+            values.put(STORAGE_WEIGHTS, state.shares.weights());
+        }
+        return values;
     }
 
     private ActiveSetting current(String name) {
-        return new ActiveSetting(CoreState.NAME, name, String.valueOf(values().get(name)));
+        return new ActiveSetting(CoreState.NAME, name, requireNonNull(values().get(name)));
     }
 
     @Override
@@ -138,6 +154,10 @@ final class CoreSettings implements RequestTarget {
             clients.handlers().check(request);
         } else if (request.name().equals(COMMAND)) {
             ChangeSetting change = decode(request);
+            if (change.name().equals(STORAGE_WEIGHTS)) {
+                state.shares.parseWeights(change.value());
+                return;
+            }
             long number = numberOf(change);
             if (change.name().equals(STORED_MEBIBYTES_MAX)) {
                 state.storageLimit.check(number);

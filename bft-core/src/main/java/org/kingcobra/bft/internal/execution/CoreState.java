@@ -20,12 +20,14 @@ import org.kingcobra.bft.internal.execution.governance.ReplicaStarts;
 import org.kingcobra.bft.internal.execution.governance.Sanctions;
 import org.kingcobra.bft.internal.execution.governance.ServiceVersions;
 import org.kingcobra.bft.internal.execution.governance.SettingVotes;
+import org.kingcobra.bft.internal.execution.governance.Shares;
 import org.kingcobra.bft.internal.execution.governance.StorageLimit;
 import org.kingcobra.bft.internal.execution.session.ClientTable;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.store.RunMap;
+import org.kingcobra.bft.internal.storage.store.StorageUsage;
 import org.kingcobra.bft.internal.util.wire.AgreedTimeState;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -57,6 +59,7 @@ final class CoreState {
     final PartyKeys parties;
     final PermittedClients permitted;
     final UserCommandIds userCommands;
+    final Shares shares;
     final FormerPartyCleanup sweeps;
     final Erasure erasure;
     final Approvals approvals;
@@ -89,6 +92,8 @@ final class CoreState {
         parties = new PartyKeys(governed, configurations, permits);
         permitted = new PermittedClients(genesis, governed, configurations, parties, permits);
         userCommands = new UserCommandIds(space, parties::clientOf, permits.quota());
+        shares = new Shares(governed, configurations, parties, permits, permitted);
+        StorageUsage.of(journal).declareIn(space); // A successor group shares the journal, and so takes the table over.
         sweeps = new FormerPartyCleanup(governed, parties);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
@@ -124,6 +129,7 @@ final class CoreState {
         parties.inherit(old.parties);
         permitted.inherit(old.permitted);
         userCommands.inherit(old.userCommands);
+        shares.inherit(old.shares);
         sweeps.inherit(old.sweeps);
         approvals.inherit(old.approvals);
         versions.inherit(old.versions);
@@ -166,7 +172,7 @@ final class CoreState {
     }
 
     List<PartyUsage> partyUsage() {
-        return parties.usage(space.journal().storage());
+        return parties.usage(space.journal(), shares);
     }
 
     FaultRecord faultRecord() {

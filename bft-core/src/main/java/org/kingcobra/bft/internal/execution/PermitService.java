@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.execution;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
@@ -18,23 +20,27 @@ import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.ClientRequests.PermitPage;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
+import org.kingcobra.bft.admin.ClientRequests.SetAllowance;
+import org.kingcobra.bft.admin.ClientRequests.StorageOf;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.admin.Permit.Role;
 import org.kingcobra.bft.admin.Permit.State;
 import org.kingcobra.bft.internal.execution.governance.PermitTable;
-import org.kingcobra.bft.internal.execution.governance.PermitTable.Reserve;
 import org.kingcobra.bft.internal.execution.typed.Dispatcher;
 import org.kingcobra.bft.internal.execution.untyped.Context;
 import org.kingcobra.bft.internal.execution.untyped.Mounts;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.storage.state.Holder;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
+import org.kingcobra.bft.internal.storage.store.StorageUsage;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.SignatureCheck;
+import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -51,7 +57,7 @@ import org.kingcobra.bft.service.Services;
  */
 final class PermitService {
 
-    /** One each day for eleven years. Former keys are kept, so one client could otherwise fill its party's quota for good. */
+    /** One each day for eleven years. Former keys are kept for good. */
     private static final int OWN_REPLACEMENTS_MAX = 4_096;
 
     private static final int SIGNATURE_STEPS = 8_192;
@@ -80,12 +86,14 @@ final class PermitService {
             direct.command(PermitClient.class, this::permit);
             direct.action(RevokeClient.class, this::revoke);
             direct.action(AssignRole.class, this::assignRole);
+            direct.action(SetAllowance.class, this::setAllowance);
             direct.command(DropPermits.class, this::drop);
             service.query(
                     PermitOf.class,
                     (query, reader) -> permits.find(query.client())
                             .filter(permit -> reader.mayView(permit.client())
                                     || hasRole(reader, permit.party(), Role.REGISTRAR)));
+            service.query(StorageOf.class, this::storageOf);
             service.query(ListPermits.class, (list, reader) -> {
                 String party = governedParty(reader);
                 return permits.scan(list.after(), permit -> isOf(party, permit));
@@ -105,7 +113,7 @@ final class PermitService {
         ClientId key = state.parties.keyOf(command.client());
         String party = newest().parties().get(key);
         boolean isProposal = party == null
-                ? newest().isAuthorityKey(key) && !isAnyOf(request, ClientOf.class, PermitOf.class, ListPermits.class)
+                ? newest().isAuthorityKey(key) && !isQuery(request)
                 : NamedRequest.decode(request.encode(), RevokeClient.class)
                         .flatMap(revoke -> permits.find(revoke.client()))
                         .filter(permit -> !isOf(party, permit))
@@ -119,8 +127,11 @@ final class PermitService {
 
     /** Whether the own key of a suspended party may still send this request. */
     static boolean survivesSuspension(NamedRequest request) {
-        return isAnyOf(
-                request, RevokeClient.class, DropPermits.class, ClientOf.class, PermitOf.class, ListPermits.class);
+        return isQuery(request) || isAnyOf(request, RevokeClient.class, DropPermits.class);
+    }
+
+    private static boolean isQuery(NamedRequest request) {
+        return isAnyOf(request, ClientOf.class, PermitOf.class, ListPermits.class, StorageOf.class);
     }
 
     private static boolean isAnyOf(NamedRequest request, Class<?>... types) {
@@ -150,75 +161,98 @@ final class PermitService {
                 CoreReason.KEY_OF_THE_GROUP.with());
         require(old.key().equals(request.key()), CoreReason.KEY_REPLACED.with());
         require(old.state() != State.BANNED || isAuthority, CoreReason.CLIENT_BANNED.with());
-        require(!isReinstated || isAuthority || governs(call, party), CoreReason.CLIENT_REVOKED.with());
+        require(!isReinstated || isAuthority || manages(call, old), CoreReason.CLIENT_REVOKED.with());
         // A revoked key may be stolen, so no other party can bring it back.
         boolean mayMove = hasLeft(old.party()) && (old.state() == State.PERMITTED || isAuthority);
         require(old.state() == State.UNLISTED || isOf(party, old) || mayMove, CoreReason.KEY_OF_OTHER_PARTY.with());
         require(
                 old.state() == State.UNLISTED || old.recovery() == request.recovery(),
                 CoreReason.RECOVERY_IS_FIXED.with(old.recovery().name()));
-        if (isOf(party, old) && !isReinstated) {
-            return old.client();
+        require(old.state() != State.UNLISTED || !usage().isTaken(old.client()), CoreReason.KEY_NOT_NEW.with());
+        boolean isByParty = isAuthority || governs(call, party);
+        if (isReinstated) {
+            permits.put(issued(old.with(State.PERMITTED, old.role()), call));
+        } else if (!isOf(party, old)) {
+            Role role = isByParty ? Role.CLIENT : Role.CUSTOMER;
+            permits.put(new Permit(
+                    old.client(),
+                    old.key(),
+                    party,
+                    State.PERMITTED,
+                    role,
+                    request.recovery(),
+                    0,
+                    keyOf(call),
+                    call.ordered().sequence(),
+                    old.replacements()));
+        } else if (isByParty && old.isCustomer() && !isOfGroup(old.issuer())) {
+            // A consent is no secret, so a registrar can send it first, and make one of the party's own systems a
+            // customer.
+            permits.put(issued(old.with(State.PERMITTED, Role.CLIENT), call));
         }
-        permits.put(new Permit(
-                old.client(),
-                old.key(),
-                party,
-                State.PERMITTED,
-                Role.CLIENT,
-                request.recovery(),
-                keyOf(call),
-                call.ordered().sequence(),
-                old.replacements()));
         return old.client();
     }
 
     private void revoke(RevokeClient request, Invocation call) {
         Permit old = recordOf(request.client());
         boolean isAuthority = call.client().equals(ClientId.AUTHORITY);
-        require(
-                old.state() != State.UNLISTED,
-                CoreReason.CLIENT_NOT_LISTED.with(request.client().abbreviated()));
-        requireRight(isAuthority || manages(call, old, Role.REGISTRAR), CoreReason.NOT_A_REGISTRAR);
+        requireListed(old.state() != State.UNLISTED, request.client());
+        requireRight(isAuthority || manages(call, old), CoreReason.NOT_A_RECOVERY_REGISTRAR);
         if (isAuthority && !old.party().isEmpty()) {
-            permits.put(issued(old, State.BANNED, Role.CLIENT, call));
+            permits.put(issued(ended(old, State.BANNED), call));
         } else if (old.state() == State.PERMITTED) {
-            permits.put(issued(old, State.REVOKED, Role.CLIENT, call));
+            permits.put(issued(ended(old, State.REVOKED), call));
         }
     }
 
-    private void end(Permit old, State end) {
-        permits.put(new Permit(
-                old.client(),
-                old.key(),
-                old.party(),
-                end,
-                Role.CLIENT,
-                old.recovery(),
-                old.issuer(),
-                old.batch(),
-                old.replacements()));
+    /** A registrar loses its role, and a customer stays one. */
+    private static Permit ended(Permit old, State end) {
+        return old.with(end, old.isRegistrar() ? Role.CLIENT : old.role());
     }
 
     private void assignRole(AssignRole request, Invocation call) {
         Permit old = recordOf(request.client());
-        require(
-                isOf(governedParty(call), old) && old.state() == State.PERMITTED,
-                CoreReason.CLIENT_NOT_LISTED.with(request.client().abbreviated()));
-        permits.put(issued(old, old.state(), request.role(), call));
+        requireListed(isOf(governedParty(call), old) && old.state() == State.PERMITTED, request.client());
+        permits.put(issued(old.with(old.state(), request.role()), call));
     }
 
-    private Permit issued(Permit old, State next, Role role, Invocation call) {
-        return new Permit(
-                old.client(),
-                old.key(),
-                old.party(),
-                next,
-                role,
-                old.recovery(),
-                keyOf(call),
-                call.ordered().sequence(),
-                old.replacements());
+    private void setAllowance(SetAllowance request, Invocation call) {
+        String party = governedParty(call);
+        require(
+                request.bytes() == 0 || request.bytes() >= PermitTable.PERMIT_BYTES,
+                CoreReason.INVALID_ALLOWANCE.with(PermitTable.PERMIT_BYTES));
+        if (request.client().isEmpty()) {
+            state.shares.setAllowance(party, request.bytes());
+            return;
+        }
+        Permit old = recordOf(request.client().get());
+        requireListed(isOf(party, old), request.client().get());
+        permits.put(old.withAllowance(request.bytes()));
+    }
+
+    private List<Usage> storageOf(StorageOf query, Requester reader) {
+        require(
+                query.clients().size() <= PermitTable.LISTED_MAX,
+                CoreReason.TOO_MANY_CLIENTS_NAMED.with(PermitTable.LISTED_MAX));
+        state.space.work().spend((long) REQUEST_STEPS * query.clients().size());
+        List<Usage> all = new ArrayList<>();
+        for (ClientId client : query.clients()) {
+            RefusedException.unless(reader.mayView(client), CoreStatus.NOT_A_READER);
+            Holder holder = state.shares.holderOf(client);
+            long shareBytes = holder.share()
+                    .orElse(Holder.Share.WHOLE)
+                    .of(state.space.journal().storage().bytesMax());
+            all.add(new Usage(usage().heldBy(client), Math.min(holder.allowanceBytes(), shareBytes)));
+        }
+        return all;
+    }
+
+    private StorageUsage usage() {
+        return StorageUsage.of(state.space.journal());
+    }
+
+    private Permit issued(Permit next, Invocation call) {
+        return next.issuedBy(keyOf(call), call.ordered().sequence());
     }
 
     private void replaceKey(ReplaceKey request, Invocation call) {
@@ -231,7 +265,7 @@ final class PermitService {
                     old.replacements() < OWN_REPLACEMENTS_MAX,
                     CoreReason.TOO_MANY_REPLACEMENTS.with(OWN_REPLACEMENTS_MAX));
         } else {
-            requireRight(manages(call, old, Role.RECOVERY_REGISTRAR), CoreReason.NOT_A_RECOVERY_REGISTRAR);
+            requireRight(manages(call, old), CoreReason.NOT_A_RECOVERY_REGISTRAR);
             require(old.state() != State.BANNED, CoreReason.CLIENT_BANNED.with());
             require(old.recovery() == KeyRecovery.BY_PARTY, CoreReason.RECOVERY_NOT_AGREED.with());
         }
@@ -242,22 +276,11 @@ final class PermitService {
             return;
         }
         // In an open group, a key without a record can be a client too. It would lose its own entries.
-        boolean isUnused =
-                permits.find(key).isEmpty() && state.space.journal().storage().heldBy(key) == 0;
+        boolean isUnused = permits.find(key).isEmpty() && usage().heldBy(key) == 0;
         require(isUnused && !isOfGroup(key), CoreReason.KEY_NOT_NEW.with());
-        Reserve recovery = governs(call, old.party()) ? Reserve.RECOVERY_BY_PARTY : Reserve.RECOVERY_BY_REGISTRAR;
-        permits.put(
-                new Permit(
-                        old.client(),
-                        key,
-                        old.party(),
-                        old.state() == State.DROPPED ? State.REVOKED : old.state(), // A further key needs quota.
-                        old.role(),
-                        old.recovery(),
-                        isOwn ? old.issuer() : keyOf(call),
-                        isOwn ? old.batch() : call.ordered().sequence(),
-                        old.replacements() + 1),
-                isOwn ? Reserve.ORDINARY : recovery);
+        // A further key needs room in the party's share.
+        Permit next = (old.state() == State.DROPPED ? ended(old, State.REVOKED) : old).withNextKey(key);
+        permits.putNextKey(isOwn ? next : issued(next, call), governs(call, old.party()));
         call.broadcast(request); // Only a service knows what others have given to the new key.
     }
 
@@ -268,16 +291,16 @@ final class PermitService {
                 permit -> isOf(party, permit)
                         && permit.batch() >= request.sinceBatch()
                         && afterDrop(permit) != permit.state());
-        page.permits().forEach(permit -> end(permit, afterDrop(permit)));
+        page.permits().forEach(permit -> permits.put(ended(permit, afterDrop(permit))));
         return page;
     }
 
-    /** The record stays. So its quota returns only after a step that the other parties have approved: a renewal or a ban. */
+    /** The client's data stays. So its party gets that room back only after a step that the other parties have approved: a renewal or a ban. */
     private State afterDrop(Permit permit) {
         Permit issuer = recordOf(permit.issuer());
         boolean keepsRight = permit.issuer().equals(ClientId.AUTHORITY)
                 || newest().isAuthorityKey(permit.issuer())
-                || (issuer.role() != Role.CLIENT
+                || (issuer.isRegistrar()
                         // A registrar's own rotation keeps its batch, but a recovery by its party does not.
                         && (issuer.key().equals(permit.issuer()) || issuer.batch() < permit.batch()));
         if (keepsRight || permit.state() == State.BANNED || permit.state() == State.DROPPED) {
@@ -288,17 +311,18 @@ final class PermitService {
     }
 
     private Permit recordOf(ClientId key) {
-        return permits.find(key)
-                .orElseGet(() -> new Permit(key, key, "", State.UNLISTED, Role.CLIENT, KeyRecovery.NONE, key, 0, 0));
+        return permits.find(key).orElseGet(() -> Permit.unlisted(key));
     }
 
     private static boolean isOf(String party, Permit permit) {
         return permit.state() != State.UNLISTED && permit.party().equals(party);
     }
 
-    /** Only the party itself manages a registrar. */
-    private boolean manages(Requester sender, Permit permit, Role least) {
-        return permit.role() == Role.CLIENT ? hasRole(sender, permit.party(), least) : governs(sender, permit.party());
+    /** Only the party itself manages a client that is no customer. */
+    private boolean manages(Requester sender, Permit permit) {
+        return permit.isCustomer()
+                ? hasRole(sender, permit.party(), Role.RECOVERY_REGISTRAR)
+                : governs(sender, permit.party());
     }
 
     private boolean hasRole(Requester sender, String party, Role least) {
@@ -337,6 +361,10 @@ final class PermitService {
 
     private Configuration newest() {
         return state.configurations.chain().newest();
+    }
+
+    private static void requireListed(boolean isListed, ClientId client) {
+        require(isListed, CoreReason.CLIENT_NOT_LISTED.with(client.abbreviated()));
     }
 
     private static void requireRight(boolean hasRight, CoreReason reason) {

@@ -40,6 +40,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.governance.PermitTable;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.replica.EventFanOut;
@@ -63,7 +64,9 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class HostilePartyTest {
     private static final List<String> HONEST = List.of("acme", "bolt", "cedar");
     private static final int CAPACITY_BYTES = 64 << 10;
+    private static final int SHARE_BYTES = CAPACITY_BYTES / 8 * 7 / 4;
     private static final int PLACES = 16;
+    private static final int SHARE_OF_PLACES = 3;
 
     record Store(String text) implements Command<Answer.Done> {}
 
@@ -201,11 +204,11 @@ class HostilePartyTest {
 
     @Test
     void allKeysOfAPartyShareOneAccountOfStorage() {
-        Store third = new Store("x".repeat(CAPACITY_BYTES / 3 - 300));
-        group.client(newClient("delta")).call(third);
-        expect(CoreStatus.STORAGE_QUOTA_EXHAUSTED, group.execute(newClient("delta"), third));
-        assertEquals(List.of(0L, 0L, 0L, 21L), Lists.transform(as("acme").usage(), usage -> usage.storedBytes() >> 10));
-        group.client(newClient("acme")).call(third);
+        Store most = new Store("x".repeat(SHARE_BYTES - 1_000));
+        group.client(newClient("delta")).call(most);
+        expect(CoreStatus.STORAGE_QUOTA_EXHAUSTED, group.execute(newClient("delta"), most));
+        assertEquals(List.of(0L, 0L, 0L, 15L), Lists.transform(as("acme").usage(), usage -> usage.storedBytes() >> 10));
+        group.client(newClient("acme")).call(most);
     }
 
     @Test
@@ -216,15 +219,16 @@ class HostilePartyTest {
         group.advance(Duration.ofSeconds(1));
         assertTrue(as("acme").usage().get(3).storedBytes() > CAPACITY_BYTES);
         for (String party : HONEST) {
-            group.client(newClient(party)).call(new Store("x".repeat(CAPACITY_BYTES / 8 - 160)));
+            group.client(newClient(party)).call(new Store("x".repeat(SHARE_BYTES - 160)));
             expect(CoreStatus.STORAGE_QUOTA_EXHAUSTED, group.execute(newClient(party), new Store("x".repeat(100))));
         }
     }
 
     @Test
     void aPartyKeepsItsShareOfRequestIds() {
+        group.unwrap(BatchExecutor.class).storage().limitTo(4 * CAPACITY_BYTES);
         var large = new IdempotencyService.ExecuteOnce(
-                "id", NamedRequest.TAG, NamedRequest.payloadOf(new Whose()), "x".repeat(CAPACITY_BYTES), 0);
+                "id", NamedRequest.TAG, NamedRequest.payloadOf(new Whose()), "x".repeat(SHARE_BYTES - 1_000), 0);
         assertTrue(RequestIds.execute(group.client(newClient("delta")), large).isFinal());
         assertFalse(RequestIds.execute(group.client(newClient("delta")), large).isFinal());
         HONEST.forEach(
@@ -232,16 +236,22 @@ class HostilePartyTest {
     }
 
     @Test
-    void aPartyTakesBackItsShareOfLeasesAndKeepsIt() {
-        group.advance(Duration.ofSeconds(1));
-        IntStream.range(0, PLACES)
-                .forEach(unused -> group.client(newClient("delta")).call(new Lease()));
-        IntStream.range(0, PLACES / 8).forEach(unused -> group.client("acme").call(new Lease()));
+    void aPartyHasAFixedShareOfLeasesAndRevokingAClientFreesItsPlaces() {
+        List<Identity> owners =
+                Stream.generate(() -> newClient("delta")).limit(SHARE_OF_PLACES).toList();
+        owners.forEach(owner -> group.client(owner).call(new Lease()));
+        group.advance(Duration.ofDays(1));
+        assertRefused(
+                "the party delta has all 3 places", () -> group.client("delta").call(new Lease()));
+        IntStream.range(0, SHARE_OF_PLACES)
+                .forEach(unused -> group.client("acme").call(new Lease()));
+
+        as("delta").revoke(owners.get(0).id());
+
         assertTrue(group.execute(newClient("acme"), new Lease()).is(Reason.FULL));
-        group.advance(Duration.ofSeconds(1));
-        IntStream.range(0, PLACES).forEach(unused -> group.execute(newClient("delta"), new Lease()));
+        group.client("delta").call(new Lease());
         LeasedMap<?, ?> places = group.service(LeasedMap.class);
-        assertEquals(PLACES / 8, places.all().values().filter("acme"::equals).count());
+        assertEquals(2 * SHARE_OF_PLACES, places.all().size());
     }
 
     @Test
@@ -515,7 +525,7 @@ class HostilePartyTest {
 
         for (int left : List.of(2, 0, 0)) {
             group.advance(Duration.ofSeconds(1));
-            long permits = 5 * 256;
+            long permits = 5L * PermitTable.PERMIT_BYTES;
             assertEquals(
                     ofAcme + permits + left * (ofAcme - permits) / 5,
                     executor.storage().usedBytes());

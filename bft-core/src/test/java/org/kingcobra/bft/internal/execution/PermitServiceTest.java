@@ -33,6 +33,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
+import org.kingcobra.bft.admin.ClientRequests.SetAllowance;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
@@ -206,16 +207,18 @@ class PermitServiceTest {
         appoint("desk", Role.REGISTRAR);
         appoint("helpline", Role.RECOVERY_REGISTRAR);
         call("bolt", consent("rival", "bolt"));
-        call("desk", new RevokeClient(call("desk", consent("ben", "acme"))));
-
+        call("desk", consent("ben", "acme"));
         Stream.of(
-                        replacing("ada", "next"),
+                        new RevokeClient(id("ben")),
+                        replacing("ben", "next"),
+                        new SetAllowance(Optional.of(id("ben")), 1 << 30),
                         new RevokeClient(id("helpline")),
                         new RevokeClient(id("rival")),
                         consent("cat", "bolt"),
                         new AssignRole(id("desk"), Role.RECOVERY_REGISTRAR))
                 .forEach(request -> assertRefused(CoreStatus.NOT_THE_AUTHORITY, "desk", request));
-        assertRefused(CoreStatus.NOT_THE_AUTHORITY, "helpline", replacing("desk", "next"));
+        Stream.of(replacing("desk", "next"), replacing("ada", "next"), new RevokeClient(id("ada")))
+                .forEach(request -> assertRefused(CoreReason.NOT_A_RECOVERY_REGISTRAR, "helpline", request));
         assertTrue(assertThrows(RefusedException.class, () -> as("helpline").suspend("bolt"))
                 .is(CoreStatus.NOT_THE_AUTHORITY));
         assertEquals(
@@ -224,15 +227,46 @@ class PermitServiceTest {
                         .filter(reader -> call(reader, new Views(id("ada"))))
                         .toList());
         assertEquals(Optional.empty(), call("bolt", new PermitOf(id("ada"))));
-        call("helpline", replacing("ada", "next"));
+    }
+
+    @Test
+    void aRecoveryRegistrarRevokesAndReinstatesOnlyCustomers() {
+        appoint("desk", Role.REGISTRAR);
+        appoint("helpline", Role.RECOVERY_REGISTRAR);
+        call("helpline", new RevokeClient(call("desk", consent("ben", "acme"))));
+        call("acme", new RevokeClient(id("ada")));
+
         assertRefused(CoreReason.CLIENT_REVOKED, "desk", consent("ben", "acme"));
-        call("acme", new PermitClient(id("ben"), "acme", KeyRecovery.BY_PARTY, ByteString.EMPTY));
+        assertRefused(CoreReason.CLIENT_REVOKED, "helpline", consent("ada", "acme"));
+        call("helpline", new PermitClient(id("ben"), "acme", KeyRecovery.BY_PARTY, ByteString.EMPTY));
+        assertEquals(1, call("ben", new Count()));
+    }
+
+    @Test
+    void aCustomerStaysOneWhenItsPartyReinstatesItOrReplacesItsKey() {
+        appoint("desk", Role.REGISTRAR);
+        call("acme", new RevokeClient(call("desk", consent("ben", "acme"))));
+        IntStream.range(0, 2).forEach(repeat -> call("acme", consent("ben", "acme")));
+        call("acme", replacing("ben", "next"));
+
+        assertTrue(call("acme", new PermitOf(id("ben"))).orElseThrow().isCustomer());
+    }
+
+    @Test
+    void aRegistrarThatSendsAConsentFirstDoesNotGetOneOfThePartysOwnSystems() {
+        appoint("helpline", Role.RECOVERY_REGISTRAR);
+        call("helpline", consent("treasury", "acme"));
+        call("acme", consent("treasury", "acme"));
+        call("helpline", consent("treasury", "acme"));
+
+        assertRefused(CoreReason.NOT_A_RECOVERY_REGISTRAR, "helpline", replacing("treasury", "thief"));
     }
 
     @Test
     void aPartyUndoesTheWorkOfAStolenRegistrarKey() {
         appoint("desk", Role.RECOVERY_REGISTRAR);
         call("desk", consent("earlier", "acme"));
+        call("acme", new AssignRole(id("ada"), Role.CUSTOMER));
         long theft = group.sequence() + 1;
         call("desk", replacing("desk", "thief"));
         call("thief", consent("back door", "acme"));
@@ -337,20 +371,20 @@ class PermitServiceTest {
 
     @Test
     void permitsFillOnlyTheQuotaOfTheirParty() {
-        group.unwrap(BatchExecutor.class).storage().limitTo(8 << 10);
-        IntStream.range(1, 15).forEach(i -> call("acme", consent("customer " + i, "acme")));
-        assertRefused(CoreStatus.STORAGE_QUOTA_EXHAUSTED, "acme", consent("ben", "acme"));
+        group.unwrap(BatchExecutor.class).storage().limitTo(24 << 10);
+        IntStream.range(1, 7).forEach(i -> call("acme", consent("customer " + i, "acme")));
+        assertRefused(CoreReason.SHARE_FULL, "acme", consent("ben", "acme"));
         assertRefused(CoreStatus.CLIENT_NOT_PERMITTED, "ben", new Count());
-        assertRefused(CoreStatus.STORAGE_QUOTA_EXHAUSTED, "ada", replacing("ada", "next"));
-        call("acme", replacing("ada", "next"));
+        call("ada", replacing("ada", "next"));
         call("acme", new RevokeClient(id("ada")));
         call("bolt", consent("ben", "bolt"));
     }
 
     @Test
     void aStolenRecoveryRegistrarLeavesItsPartyRoomToRecoverTheVictim() {
-        group.unwrap(BatchExecutor.class).storage().limitTo(8 << 10);
+        group.unwrap(BatchExecutor.class).storage().limitTo(32 << 10);
         appoint("desk", Role.RECOVERY_REGISTRAR);
+        call("acme", new AssignRole(id("ada"), Role.CUSTOMER));
         assertTrue(IntStream.range(0, 100)
                 .anyMatch(i -> group.client("desk")
                         .submit(replacing("ada", "thief " + i))

@@ -27,7 +27,7 @@ class UserCommandIdsTest {
     private static final ClientId BEN = identity("ben").id();
 
     private final StateSpace space = new StateSpace(CoreState.NAME, new Journal(256 * IDS_MAX));
-    private final StorageQuota quota = new StorageQuota(space);
+    private final StorageQuota quota = new StorageQuota(space, "", () -> StorageQuota.UNDECLARED_BYTES);
     private final Map<ClientId, ClientId> clientsByKey = new HashMap<>();
     private final UserCommandIds ids = new UserCommandIds(space, key -> clientsByKey.getOrDefault(key, key), quota);
 

@@ -13,6 +13,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.status.PartyUsage;
 import org.kingcobra.mac.LedgerQueries;
@@ -32,13 +33,14 @@ final class PartyLines {
                 .sorted()
                 .toArray();
         return "party " + usage.party() + (usage.isSuspended() ? ", suspended: " : ": ") + usage.clients()
-                + (usage.clients() == 1 ? " client, " : " clients, ") + (usage.storedBytes() >> 10) + " KiB stored, "
+                + (usage.clients() == 1 ? " client, " : " clients, ") + (usage.storedBytes() >> 10) + " of "
+                + (usage.shareBytes() >> 10) + " KiB stored, "
                 + (usage.orderedBytes() >> 20) + " MiB ordered (" + (usage.disputableBytes() >> 20) + " disputable), "
                 + seconds[seconds.length / 2] + " s of thread time";
     }
 
     /** The line begins with the batch, so that sorting the output puts a thief's permits together. */
-    static String of(Permit permit, Map<ClientId, String> names) {
+    static String of(Permit permit, Usage storage, Map<ClientId, String> names) {
         String name = names.getOrDefault(permit.key(), names.getOrDefault(permit.client(), "(no name)"));
         return "batch " + permit.batch() + " " + permit.client().toHex() + " " + SafeText.line(name) + ": "
                 + Ascii.toLowerCase(permit.state() + (permit.role() == Permit.Role.CLIENT ? "" : ", " + permit.role()))
@@ -46,7 +48,8 @@ final class PartyLines {
                 + (permit.replacements() == 0
                         ? ""
                         : ", current key " + permit.key().toHex())
-                + ", issuer " + permit.issuer().abbreviated();
+                + ", issuer " + permit.issuer().abbreviated()
+                + ", " + (storage.bytes() >> 10) + " of " + (storage.capacityBytes() >> 10) + " KiB stored";
     }
 
     /** A warning if a leaving party may hold coins. Only the party itself can read its accounts. */

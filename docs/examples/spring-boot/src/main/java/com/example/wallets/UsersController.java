@@ -37,7 +37,8 @@ class UsersController {
         Digest recoveryHash = Secrets.hashOf(user.recoveryCode());
         String partyName = registrar.call(new PermitOf(registrar.id())).orElseThrow().party();
         PermitClient consent = PermitClient.signedBy(key, registrar.groupId(), partyName, KeyRecovery.BY_PARTY);
-        ClientId id = registrar.call(consent);
+        // A recovery registrar would reinstate a revoked user by sending its consent again.
+        ClientId id = registrar.call(new PermitOf(key.id())).isPresent() ? key.id() : registrar.call(consent);
         registrar.call(new Open(user.name(), id, recoveryHash));
         return new User(user.name(), id);
     }

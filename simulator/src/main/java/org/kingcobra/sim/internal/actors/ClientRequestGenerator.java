@@ -13,6 +13,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
+import org.kingcobra.bft.admin.ClientRequests.SetAllowance;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.model.ClientId;
@@ -53,12 +54,15 @@ public record ClientRequestGenerator(
         ClientId client = onceIn(8) ? key.id() : model.clientOf(key.id());
         Digest signed = onceIn(12) ? Digest.ZERO : groupId;
         KeyRecovery recovery = onceIn(4) ? KeyRecovery.NONE : KeyRecovery.BY_PARTY;
-        return switch (random.below(12)) {
+        return switch (random.below(13)) {
             case 0, 1, 2, 3 -> PermitClient.signedBy(onceIn(2) ? key : newKey.get(), signed, party, recovery);
             case 4, 5 -> new RevokeClient(client);
             case 6, 7 -> ReplaceKey.signedBy(onceIn(6) ? random.pick(keys) : newKey.get(), signed, client);
             case 8 -> ReplaceKey.signedBy(newKey.get(), signed, model.clientOf(sender));
             case 9, 10 -> new AssignRole(client, random.pick(Permit.Role.class));
+            case 11 ->
+                new SetAllowance(
+                        Optional.of(client).filter(any -> !onceIn(4)), random.pick(List.of(0L, 1_023L, 1L << 40)));
             default ->
                 random.pick(List.<Request<?>>of(
                         new ClientOf(key.id()),

@@ -349,9 +349,7 @@ final class CoreActors {
     /** A holder, a registrar or a client sends requests about clients, and calls a service after each. Some holders approve the open ones. */
     private void manageClients() {
         List<ClientId> holders = newest().authority().orElseThrow().keys();
-        Identity sender = onceIn(2)
-                ? group.identity(random.pick(holders))
-                : requests.mostly(permit -> permit.role() != Permit.Role.CLIENT);
+        Identity sender = onceIn(2) ? group.identity(random.pick(holders)) : requests.mostly(Permit::isRegistrar);
         List<RequestedOperation> operations = new ArrayList<>();
         for (int i = 1 + random.below(3); i > 0; i--) {
             RequestedOperation request =

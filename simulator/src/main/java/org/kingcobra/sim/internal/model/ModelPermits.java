@@ -27,6 +27,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.ClientRequests.PermitPage;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
+import org.kingcobra.bft.admin.ClientRequests.SetAllowance;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.admin.Permit.Role;
@@ -49,6 +50,7 @@ public final class ModelPermits {
             RevokeClient.class,
             ReplaceKey.class,
             AssignRole.class,
+            SetAllowance.class,
             DropPermits.class,
             ClientOf.class,
             PermitOf.class,
@@ -64,6 +66,7 @@ public final class ModelPermits {
 
     private final Map<ClientId, String> partyKeys = new TreeMap<>();
     private final Map<String, ClientId> partyIds = new TreeMap<>();
+    private final Map<String, Long> allowances = new TreeMap<>();
     private final Set<ClientId> replicaKeys = new TreeSet<>();
     private Digest groupId;
     private Configuration newest;
@@ -105,7 +108,7 @@ public final class ModelPermits {
     }
 
     private Permit recordOf(ClientId key) {
-        return find(key).orElse(new Permit(key, key, "", State.UNLISTED, Role.CLIENT, KeyRecovery.NONE, key, 0, 0));
+        return find(key).orElse(Permit.unlisted(key));
     }
 
     /** The party's permits, in the order of their clients. */
@@ -176,7 +179,7 @@ public final class ModelPermits {
 
     /** An owner that gives up its key becomes a client. */
     void keepServing(ClientId key, long batch) {
-        put(new Permit(key, key, "", State.PERMITTED, Role.CLIENT, KeyRecovery.NONE, ClientId.AUTHORITY, batch, 0));
+        put(new Permit(key, key, "", State.PERMITTED, Role.CLIENT, KeyRecovery.NONE, 0, ClientId.AUTHORITY, batch, 0));
     }
 
     /** The request in a payload, if it is about clients. */
@@ -221,7 +224,8 @@ public final class ModelPermits {
         } else if (request instanceof DropPermits drop) {
             PermitPage dropped = page(
                     sender, drop.after(), each -> each.batch() >= drop.sinceBatch() && afterDrop(each) != each.state());
-            dropped.permits().forEach(each -> change(each, afterDrop(each), Role.CLIENT, each.issuer(), each.batch()));
+            dropped.permits()
+                    .forEach(each -> change(each, afterDrop(each), roleAfterEnd(each), each.issuer(), each.batch()));
             return encode(drop, dropped);
         } else if (request instanceof RevokeClient revoke) {
             revoke(sender, recordOf(revoke.client()), batch);
@@ -229,6 +233,8 @@ public final class ModelPermits {
             Permit old = recordOf(assign.client());
             require(isOf(governedBy(sender), old) && old.state() == State.PERMITTED, CoreRefusal.CLIENT_IS_NOT_LISTED);
             change(old, old.state(), assign.role(), sender, batch);
+        } else if (request instanceof SetAllowance set) {
+            setAllowance(governedBy(sender), set);
         } else {
             replace(sender, (ReplaceKey) request, batch);
         }
@@ -253,26 +259,56 @@ public final class ModelPermits {
         require(party.isEmpty() ? !isReserved(key) : !isOfGroup(key), CoreRefusal.PERMIT_OF_THE_GROUPS_KEY);
         require(old.key().equals(key), CoreRefusal.PERMIT_OF_A_FORMER_KEY);
         require(isApproved || old.state() != State.BANNED, CoreRefusal.CLIENT_IS_BANNED);
-        require(!returns || governs(sender), CoreRefusal.PERMIT_OF_A_REVOKED_CLIENT);
+        require(!returns || isApproved || manages(sender, old), CoreRefusal.PERMIT_OF_A_REVOKED_CLIENT);
         boolean mayMove = hasLeft(old.party()) && (isApproved || old.state() == State.PERMITTED);
         require(old.state() == State.UNLISTED || isOf(party, old) || mayMove, CoreRefusal.PERMIT_OF_ANOTHERS_KEY);
         require(
                 old.state() == State.UNLISTED || old.recovery() == request.recovery(),
                 CoreRefusal.PERMIT_CHANGES_THE_RECOVERY);
-        if (!isOf(party, old) || returns) {
+        if (returns) {
+            change(old, State.PERMITTED, old.role(), sender, batch);
+        } else if (!isOf(party, old)) {
             long count = old.replacements();
-            KeyRecovery recovery = request.recovery();
-            put(new Permit(old.client(), key, party, State.PERMITTED, Role.CLIENT, recovery, sender, batch, count));
+            Role role = governs(sender) ? Role.CLIENT : Role.CUSTOMER;
+            put(new Permit(
+                    old.client(), key, party, State.PERMITTED, role, request.recovery(), 0, sender, batch, count));
+        } else if (governs(sender) && old.role() == Role.CUSTOMER && !isOfGroup(old.issuer())) {
+            change(old, State.PERMITTED, Role.CLIENT, sender, batch);
         }
         return old.client();
+    }
+
+    private static Role roleAfterEnd(Permit old) {
+        return old.role() == Role.CUSTOMER ? Role.CUSTOMER : Role.CLIENT;
+    }
+
+    private void setAllowance(String party, SetAllowance request) {
+        require(request.bytes() == 0 || request.bytes() >= 1_024, CoreRefusal.ALLOWANCE_TOO_SMALL);
+        if (request.client().isPresent()) {
+            Permit old = recordOf(request.client().get());
+            require(isOf(party, old), CoreRefusal.CLIENT_IS_NOT_LISTED);
+            put(old.withAllowance(request.bytes()));
+        } else {
+            long before = allowances.getOrDefault(party, 0L);
+            allowances.put(party, request.bytes());
+            undos.accept(() -> allowances.put(party, before));
+        }
+    }
+
+    /** The allowance that a client's party has set, or 0 for the default. It is empty for a client without one. */
+    public Optional<Long> allowanceOf(ClientId client) {
+        Permit permit = recordOf(client);
+        return permit.allowanceBytes() > 0
+                ? Optional.of(permit.allowanceBytes())
+                : Optional.of(allowances.getOrDefault(permit.party(), 0L)).filter(any -> permit.isCustomer());
     }
 
     private void revoke(ClientId sender, Permit old, long batch) {
         boolean bans = sender.equals(ClientId.AUTHORITY) && !old.party().isEmpty();
         require(old.state() != State.UNLISTED, CoreRefusal.CLIENT_IS_NOT_LISTED);
-        require(bans || manages(sender, old, Role.REGISTRAR), CoreRefusal.REVOCATION_OF_NO_REGISTRAR);
+        require(bans || manages(sender, old), CoreRefusal.REVOCATION_OF_NO_REGISTRAR);
         if (bans || old.state() == State.PERMITTED) {
-            change(old, bans ? State.BANNED : State.REVOKED, Role.CLIENT, sender, batch);
+            change(old, bans ? State.BANNED : State.REVOKED, roleAfterEnd(old), sender, batch);
         }
     }
 
@@ -281,7 +317,7 @@ public final class ModelPermits {
         ClientId key = request.newKey();
         boolean isOwn = sender.equals(old.key());
         require(!isOfGroup(old.key()), CoreRefusal.REPLACEMENT_OF_THE_GROUPS_KEY);
-        require(isOwn || manages(sender, old, Role.RECOVERY_REGISTRAR), CoreRefusal.REPLACEMENT_OF_NO_REGISTRAR);
+        require(isOwn || manages(sender, old), CoreRefusal.REPLACEMENT_OF_NO_REGISTRAR);
         require(old.state() != State.BANNED, CoreRefusal.CLIENT_IS_BANNED);
         require(isOwn || old.recovery() == KeyRecovery.BY_PARTY, CoreRefusal.REPLACEMENT_NOT_AGREED);
         require(
@@ -297,6 +333,7 @@ public final class ModelPermits {
                     state,
                     old.role(),
                     old.recovery(),
+                    old.allowanceBytes(),
                     isOwn ? old.issuer() : sender,
                     isOwn ? old.batch() : batch,
                     old.replacements() + 1));
@@ -321,7 +358,7 @@ public final class ModelPermits {
         ClientId key = permit.issuer();
         Permit issuer = recordOf(key);
         if (governs(key)
-                || (issuer.role() != Role.CLIENT && (issuer.key().equals(key) || issuer.batch() < permit.batch()))
+                || (issuer.isRegistrar() && (issuer.key().equals(key) || issuer.batch() < permit.batch()))
                 || List.of(State.BANNED, State.DROPPED).contains(permit.state())) {
             return permit.state();
         }
@@ -336,8 +373,9 @@ public final class ModelPermits {
                         && (governedBy(reader).isEmpty() || partyOf(reader).equals(ownerOf(permit.client()))));
     }
 
-    private boolean manages(ClientId sender, Permit client, Role least) {
-        return hasRole(sender, client.party(), least) && (client.role() == Role.CLIENT || governs(sender));
+    private boolean manages(ClientId sender, Permit client) {
+        return hasRole(sender, client.party(), Role.RECOVERY_REGISTRAR)
+                && (client.role() == Role.CUSTOMER || governs(sender));
     }
 
     private boolean hasRole(ClientId sender, String party, Role least) {
@@ -366,8 +404,7 @@ public final class ModelPermits {
     }
 
     private void change(Permit old, State state, Role role, ClientId issuer, long batch) {
-        put(new Permit(
-                old.client(), old.key(), old.party(), state, role, old.recovery(), issuer, batch, old.replacements()));
+        put(old.with(state, role).issuedBy(issuer, batch));
     }
 
     private void put(Permit next) {

@@ -14,7 +14,7 @@ import org.kingcobra.sim.scenario.Scenario;
 
 /**
  * The {@link Commerce} of a consortium on one executor, which takes far more steps in a second. With an odd seed, the
- * hostile party mounts a {@link DelayAttack} instead.
+ * hostile party mounts a {@link DelayAttack} instead. One schedule in four is a {@link SignUpAttack}.
  */
 public final class CommerceWorkload extends StandaloneWorkload {
     public static final String NAME = "commerce";
@@ -25,6 +25,8 @@ public final class CommerceWorkload extends StandaloneWorkload {
     /** A second of an attack has the commands of several steps. */
     private static final int STEPS_PER_SECOND = 4;
 
+    private static final int COMMANDS_PER_FLOOD_STEP = 4;
+
     public CommerceWorkload() {
         super(NAME, 400, "commands");
     }
@@ -33,7 +35,11 @@ public final class CommerceWorkload extends StandaloneWorkload {
     public SimReport run(Scenario scenario) {
         RandomStream random = RandomStream.named(scenario.seed(), NAME);
         SimReport.Marks marks = new SimReport.Marks();
-        if (scenario.seed() % 2 != 0) {
+        if (RandomStream.named(scenario.seed(), "sign-ups").below(4) == 0) {
+            SingleExecutorGroup attacked = new SingleExecutorGroup(PARTIES, SignUpAttack.mounts());
+            int steps = scenario.load().operationsPerClient() / COMMANDS_PER_FLOOD_STEP;
+            return attacked.report(scenario, marks, () -> new SignUpAttack(attacked, random).run(steps));
+        } else if (scenario.seed() % 2 != 0) {
             SingleExecutorGroup attacked = new SingleExecutorGroup(PARTIES, DelayAttack.mounts());
             int seconds = scenario.load().operationsPerClient() / STEPS_PER_SECOND;
             return attacked.report(scenario, marks, () -> new DelayAttack(attacked, random).run(seconds));

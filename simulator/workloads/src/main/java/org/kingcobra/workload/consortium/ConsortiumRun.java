@@ -143,7 +143,7 @@ final class ConsortiumRun implements AutoCloseable {
         group = new GroupDriver(config, adversary, cards, oracle, random);
     }
 
-    /** Pages are small, so that maps split and histories have many files. A siege needs room for its sessions and permits. */
+    /** Pages are small, so that maps split and histories have many files. A siege needs room for its sessions. Only a flood fills a share. */
     private GroupConfig.Rules drawRules() {
         return new GroupConfig.Rules(
                 1 + random.below(4),
@@ -153,7 +153,7 @@ final class ConsortiumRun implements AutoCloseable {
                 random.pick(List.of(512, 1_024, 1_024, 2_048)),
                 16,
                 1 << 20,
-                hasSiege ? 2 : 1);
+                16);
     }
 
     long nowMicros() {

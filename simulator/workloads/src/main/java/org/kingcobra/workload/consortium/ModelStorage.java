@@ -3,8 +3,11 @@ package org.kingcobra.workload.consortium;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.execution.typed.KeyCodec;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -12,10 +15,10 @@ import org.kingcobra.bft.schema.RecordCodec;
 /** The model of the storage quota. It keeps one charge for each entry, and adds them up anew for each decision. */
 final class ModelStorage {
     /** The owner is empty for an entry of the group itself. */
-    private record Charge(Optional<?> owner, int bytes) {}
+    private record Charge(Optional<ClientId> owner, int bytes) {}
 
     private final ModelJournal journal;
-    private final PartyModel parties;
+    final PartyModel parties;
     private final Map<Object, Charge> charges = new LinkedHashMap<>();
 
     ModelStorage(ModelJournal journal, PartyModel parties) {
@@ -43,27 +46,41 @@ final class ModelStorage {
         return charges.values().stream().mapToLong(Charge::bytes).sum();
     }
 
-    /** An entry passes to the writer if it grows. The writer may then hold as much as remains free. */
+    /** An entry passes to the writer if it grows. The group has so much room that only the service's capacity binds it. */
     void write(Object entry, int bytes, ModelCall call) {
         Charge old = charges.get(entry);
         if (old != null && bytes <= old.bytes()) {
             resize(entry, bytes);
             return;
         }
-        Optional<?> owner = Optional.of(parties.accountOf(call.client()));
         int mark = journal.mark();
-        journal.put(charges, entry, new Charge(owner, bytes));
-        long held = charges.values().stream()
-                .filter(each -> each.owner().equals(owner))
-                .mapToLong(Charge::bytes)
-                .sum();
-        // Half of the capacity is reserved for the parties in equal shares. The authority has such a share too.
-        if (call.hasQuota()
-                && held > Factoring.capacityBytes(call.version()) / (2L * parties.count())
-                && held > Factoring.capacityBytes(call.version()) - totalBytes()) {
+        assign(entry, bytes, call.client());
+        Object account = parties.accountOf(call.client());
+        long share = parties.shareOf(account, Factoring.capacityBytes(call.version()));
+        // The default allowance gives a 16th of a small share, and the only other one in this workload gives all of it.
+        boolean hasDefaultAllowance = parties.permits.allowanceOf(call.client()).equals(Optional.of(0L));
+        boolean hasRoom = heldBy(owner -> parties.accountOf(owner).equals(account) && !isWaived(owner)) <= share
+                && (!hasDefaultAllowance || heldBy(call.client()::equals) <= share / 16);
+        if (call.hasQuota() && !hasRoom) {
             journal.undoTo(mark);
             throw new RefusedException(CoreStatus.STORAGE_QUOTA_EXHAUSTED);
         }
+    }
+
+    private long heldBy(Predicate<ClientId> owners) {
+        Map<ClientId, Boolean> counts = new TreeMap<>();
+        return charges.values().stream()
+                .filter(each -> each.owner().isPresent()
+                        && counts.computeIfAbsent(each.owner().get(), owners::test))
+                .mapToLong(Charge::bytes)
+                .sum();
+    }
+
+    private boolean isWaived(ClientId client) {
+        return parties.permits
+                .find(client)
+                .filter(permit -> permit.state() == Permit.State.DROPPED || permit.state() == Permit.State.BANNED)
+                .isPresent();
     }
 
     /** The entry keeps its owner. A new one belongs to the group. */
@@ -76,7 +93,7 @@ final class ModelStorage {
 
     /** The entry passes to a client, whatever its quota. */
     void assign(Object entry, int bytes, ClientId client) {
-        journal.put(charges, entry, new Charge(Optional.of(parties.accountOf(client)), bytes));
+        journal.put(charges, entry, new Charge(Optional.of(client), bytes));
     }
 
     void free(Object entry) {

@@ -125,6 +125,14 @@ final class PartyModel {
         return permits.ownerOf(key).map(Object.class::cast).orElse(key);
     }
 
+    /** The part of a resource that an {@link #accountOf account} has. The parties have equal weights here. */
+    long shareOf(Object account, long whole) {
+        if (account instanceof String party) {
+            return chain.newest().parties().containsValue(party) ? whole * 7 / (8L * count()) : 0;
+        }
+        return whole / 16;
+    }
+
     /** Whether a suspension stops this operation of an envelope. */
     boolean suspends(ClientId key, RequestedOperation operation, int index) {
         return suspended.getOrDefault(requester(key).party().orElse(""), false)

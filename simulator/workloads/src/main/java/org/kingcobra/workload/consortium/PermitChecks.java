@@ -44,8 +44,7 @@ final class PermitChecks {
     void run() {
         ClientRequestGenerator requests = business.clientRequests(group);
         for (int round = 0; round < 2; round++) {
-            Stream<Identity> registrars =
-                    Stream.generate(() -> requests.mostly(each -> each.role() != Permit.Role.CLIENT));
+            Stream<Identity> registrars = Stream.generate(() -> requests.mostly(Permit::isRegistrar));
             group.order(Stream.concat(business.partyKeys.values().stream(), registrars.limit(2))
                     .distinct()
                     .map(key -> group.sign(

@@ -20,6 +20,7 @@ import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.typed.ReadEvents;
+import org.kingcobra.bft.internal.execution.typed.StorageQuota;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.message.Message;
@@ -121,8 +122,12 @@ final class ResourceExhaustionAttack {
     }
 
     private static ExecuteOnce ticket(int number) {
-        return new ExecuteOnce(
-                "ticket-" + number, NamedRequest.TAG, NamedRequest.payloadOf(new ScarceResourceService.NextTicket()));
+        return ticket(number, "");
+    }
+
+    private static ExecuteOnce ticket(int number, String note) {
+        ByteString payload = NamedRequest.payloadOf(new ScarceResourceService.NextTicket());
+        return new ExecuteOnce("ticket-" + number, NamedRequest.TAG, payload, note, 0);
     }
 
     private Reply ticketOf(Identity clerk) {
@@ -132,20 +137,25 @@ final class ResourceExhaustionAttack {
     }
 
     private List<RequestedOperation> useEach() {
+        return useEach("");
+    }
+
+    private List<RequestedOperation> useEach(String note) {
         return Stream.of(
                         new ScarceResourceService.Rent(),
                         new ScarceResourceService.Notice(),
-                        ticket(uses),
+                        ticket(uses, note),
                         new ScarceResourceService.Keep("x".repeat(100)))
                 .map(RequestedOperation::of)
                 .toList();
     }
 
-    /** The first keys also set timers and take whole shares of work. The party's own key opens proposals. */
+    /** The first keys also set timers and take whole shares of work. The party's own key opens proposals. No id fits a prepaid reserve. */
     private List<Envelope> flood() {
         List<Envelope> flood = new ArrayList<>();
         for (Identity key : crowd) {
-            List<RequestedOperation> operations = new ArrayList<>(useEach());
+            List<RequestedOperation> operations =
+                    new ArrayList<>(useEach("x".repeat(StorageQuota.PREPAID_RESERVE_BYTES)));
             if (flood.size() < 16) {
                 operations.add(RequestedOperation.of(
                         new ScarceResourceService.KeepLater(ScarceResourceService.CAPACITY_BYTES / 8)));

@@ -13,7 +13,7 @@ import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.workload.consortium.FactoringApi.Reason;
 
-/** A service with a little of each resource that parties share. It rests until the {@link ResourceExhaustionAttack}. */
+/** A service with a little of each resource that parties share. It rests until a {@link ResourceExhaustionAttack} or a {@link SignUpAttack}. */
 final class ScarceResourceService {
     static final String NAME = "commons";
     static final String FILES = "files";
@@ -24,6 +24,8 @@ final class ScarceResourceService {
 
     /** A timer is never refused, so this takes storage that {@link Keep} cannot get. */
     record KeepLater(int characters) implements Command<Answer.Done> {}
+
+    record Postpone(String text) implements Command<Answer.Done> {}
 
     record Rent() implements Command<Answer.Done> {}
 
@@ -37,10 +39,11 @@ final class ScarceResourceService {
 
     private record FileId(String party, long number) {}
 
-    ScarceResourceService(Definition service) {
-        service.capacity(CAPACITY_BYTES);
+    /** @param scale multiplies the size of each resource */
+    ScarceResourceService(Definition service, int scale) {
+        service.capacity((long) scale * CAPACITY_BYTES);
         service.event(Notice.class);
-        service.retainEvents(70, CAPACITY_BYTES, Duration.ofDays(1));
+        service.retainEvents(70L * scale, (long) scale * CAPACITY_BYTES, Duration.ofDays(1));
         GroupSetting<String> motto = service.groupSetting(MOTTO, "", text -> text);
         ServiceMap<FileId, String> files = service.map(FILES, FileId.class, String.class);
         ServiceMap<String, Long> rented = service.map("rented", String.class, Long.class);
@@ -48,7 +51,7 @@ final class ScarceResourceService {
                 "stalls",
                 Long.class,
                 String.class,
-                new LeasedMap.Terms(56, 56, TimeUnit.DAYS.toMicros(30), 1),
+                new LeasedMap.Terms(56 * scale, 56 * scale, TimeUnit.DAYS.toMicros(30), 1),
                 (removed, call) -> rented.update(removed.value(), 0L, count -> count - 1));
         BiConsumer<String, Invocation> keep =
                 (text, call) -> files.put(new FileId(Factoring.party(call), call.nextId()), text);
@@ -56,6 +59,8 @@ final class ScarceResourceService {
         service.action(Keep.class, (file, call) -> keep.accept(file.text(), call));
         service.action(KeepLater.class, (file, call) -> call.after(Duration.ZERO, file));
         service.timer(KeepLater.class, (file, call) -> keep.accept("x".repeat(file.characters()), call));
+        service.action(Postpone.class, (reminder, call) -> call.after(Duration.ofDays(30), reminder));
+        service.timer(Postpone.class, (reminder, call) -> {});
         service.action(Rent.class, (rent, call) -> {
             stalls.open(call.nextId(), Factoring.party(call), call, Reason.TOO_MANY_DESKS, Reason.NO_FREE_DESK);
             rented.update(Factoring.party(call), 0L, count -> count + 1);

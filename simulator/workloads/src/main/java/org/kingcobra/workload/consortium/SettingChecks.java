@@ -21,9 +21,9 @@ import org.kingcobra.bft.service.ChangeSetting;
 /** A group setting has its default until enough parties approve a valid other one. That value outlasts every milestone. */
 final class SettingChecks {
     /** The storage limit that the heap of each replica can hold. */
-    static final int STORABLE_MEBIBYTES = 4;
+    static final int STORABLE_MEBIBYTES = 20;
 
-    private static final String CORE = "host";
+    static final String CORE = "host";
 
     private final PartyTraffic business;
     private int bonus = 1;

@@ -46,15 +46,36 @@ public enum CoreReason implements Reason {
     NO_SINGLE_PUBLISHER(
             "expected one active service that declares this event, found {0}: declare it with service.event(...), or"
                     + " name the service in an EventFollower"),
-    REQUEST_IDS_FULL(
-            "this account's request ids fill its share of the storage: repeat the command later, under the same id,"
-                    + " or change requestIdBytes or requestIdSeconds with kingcobra govern set"),
+    REQUEST_IDS_FULL("this key's request ids fill its part of the storage: repeat the command later, under the same id,"
+            + " or change requestIdBytes or requestIdSeconds with kingcobra govern set"),
     TOPIC_TOO_LONG("expected an event whose name and subject take at most {0} bytes: use a shorter subject"),
     RETAINED_EVENTS_FULL(
             "this party has published its share of the retained events: wait for the next period, or retain more in a new version"),
+    RETAINED_EVENTS_OF_CLIENT_FULL("this client has published the events that its allowance gives it: wait for the next"
+            + " period, or ask its party to raise the allowance with kingcobra govern allowance"),
     INDEX_BUILDING("the index {0} is incomplete: try again later, or repair the entries that the replicas log"),
     MAP_KEY_TOO_LONG("a key of {0} takes {1} bytes, and the limit is {2}: use a shorter one, or its digest"),
-    PARTY_STORAGE_FULL("storage quota exceeded: this party would hold {0} bytes, with {1} left free"),
+    ALLOWANCE_FULL(
+            "this client has reached its storage allowance of {0} bytes: remove entries, or ask its party to raise"
+                    + " the allowance with kingcobra govern allowance"),
+    ALLOWANCE_IN_SERVICE_FULL(
+            "this client has reached the {0} bytes that its allowance gives it in this service: remove"
+                    + " entries, or ask its party to raise the allowance with kingcobra govern allowance"),
+    SHARE_FULL(
+            "the party {0} has reached its storage share of {1} bytes: it can remove entries, and the parties together can"
+                    + " change storedMebibytesMax or storageWeights with kingcobra govern set"),
+    SHARE_IN_SERVICE_FULL(
+            "the party {0} has reached its share of {1} bytes in this service: it can remove entries, and the"
+                    + " parties together can raise the service's capacity, or change storageWeights with kingcobra govern set"),
+    PLACES_OF_CLIENT_TAKEN(
+            "this client has all {0} places that its allowance gives it: give one up, or ask its party to raise"
+                    + " the allowance with kingcobra govern allowance"),
+    PLACES_OF_PARTY_TAKEN(
+            "the party {0} has all {1} places of its share: it can revoke a client that holds some, and the"
+                    + " parties together can change storageWeights with kingcobra govern set"),
+    INVALID_WEIGHTS("expected one weight for each party, as in {0}"),
+    INVALID_ALLOWANCE("expected an allowance of at least {0} bytes, or 0 for the default"),
+    TOO_MANY_CLIENTS_NAMED("expected at most {0} clients: ask for the others in a further query"),
     CLIENT_STORAGE_FULL("storage quota exceeded: this client would hold {0} bytes, with {1} left free"),
     SERVICE_CAPACITY_REACHED(
             "the service's storage is full: remove entries, or raise the service's capacity in a new version"),
@@ -126,15 +147,16 @@ public enum CoreReason implements Reason {
             "this key has been replaced: use the client's current key, or have the party replace that one if it is a thief's"),
     KEY_NOT_NEW("the group has seen the new key before: generate another one"),
     GOVERNING_KEY("the key belongs to the group: replace it with 'kingcobra govern renew', 'authority' or 'replace'"),
-    CLIENT_REVOKED("this client was revoked: only its party's own key can permit it again"),
+    CLIENT_REVOKED(
+            "this client was revoked: only its party, or a recovery registrar for a customer, can permit it again"),
     CLIENT_BANNED("the parties have banned this client: only a proposal can permit it again"),
     RECOVERY_IS_FIXED("this client has chosen the key recovery {0}, which cannot change: sign the consent with that"),
     RECOVERY_NOT_AGREED("the client has not agreed that its party may replace its key: only its current key can"),
     TOO_MANY_REPLACEMENTS(
             "this client has replaced its key {0} times, which is the limit: ask its party, or use a new client"),
-    NOT_A_REGISTRAR(
-            "only the client's party or a registrar of that party may do this, and no registrar manages another"),
-    NOT_A_RECOVERY_REGISTRAR("only the client, its party or a recovery registrar of that party may replace its key"),
+    NOT_A_REGISTRAR("only a party or one of its registrars may add a client of that party"),
+    NOT_A_RECOVERY_REGISTRAR(
+            "only the client's party may do this, or a recovery registrar of that party if the client is a customer"),
     CLIENTS_ONLY("a service cannot send this command: let the client send it"),
     KEY_OF_THE_GROUP("the key belongs to the group: generate a new one"),
     INVALID_KEY_SIZE("expected a public key of 32 bytes, got {0}"),

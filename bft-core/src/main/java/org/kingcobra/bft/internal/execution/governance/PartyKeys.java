@@ -15,9 +15,10 @@ import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.Accounts;
+import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
-import org.kingcobra.bft.internal.storage.state.StorageBudget;
+import org.kingcobra.bft.internal.storage.store.StorageUsage;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -225,13 +226,14 @@ public final class PartyKeys implements Accounts {
         }
     }
 
-    public List<PartyUsage> usage(StorageBudget storage) {
+    public List<PartyUsage> usage(Journal journal, Shares shares) {
         return newest().parties().values().stream()
                 .sorted()
                 .map(party -> new PartyUsage(
                         party,
                         permits.count(party),
-                        storage.heldBy(accountOf(party)),
+                        StorageUsage.of(journal).heldBy(accountOf(party)),
+                        shares.shareOf(party).of(journal.storage().bytesMax()),
                         orderedBytes.getOrDefault(party, 0L),
                         disputableBytes.getOrDefault(party, 0L),
                         suspended.contains(party)))

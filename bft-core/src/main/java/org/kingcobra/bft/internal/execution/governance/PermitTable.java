@@ -10,11 +10,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.ClientRequests.PermitPage;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.execution.typed.StorageQuota;
+import org.kingcobra.bft.internal.storage.state.Holder;
 import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.LostPageException;
 import org.kingcobra.bft.internal.storage.state.ReplicatedMap;
@@ -27,7 +29,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * The record of each client, on disk and under the storage quota of its party.
+ * The record of each client, on disk and charged to that client.
  *
  * <p>Nothing is ever removed, because a revoked or replaced key must stay powerless, and its signatures attributable.
  *
@@ -36,32 +38,19 @@ import org.kingcobra.bft.schema.RecordCodec;
  */
 public final class PermitTable {
 
-    /** The charge for a client, and for each further key of it. */
-    private static final int PERMIT_BYTES = 256;
+    /** The charge for a client: its record, its row in the table of usage, and the part of its reserve that is certain. */
+    public static final int PERMIT_BYTES = 256 + StorageQuota.PREPAID_RESERVE_BYTES;
 
+    /** The charge for each further key. */
     private static final int KEY_BYTES = 96;
 
-    private static final int LISTED_MAX = 128;
+    /** The most records in one page. */
+    public static final int LISTED_MAX = 128;
+
     private static final int SCANNED_MAX = 4_096;
     private static final int SCAN_STEPS = 32;
     private static final int CACHE_SLOTS = 1 << 10;
     private static final RecordCodec<Permit> CODEC = RecordCodec.of(Permit.class);
-
-    /**
-     * How much of a party's quota a change must leave free. No flood of sign-ups or rotations keeps a registrar from replacing
-     * lost keys, and no thief of a registrar's key keeps the party from it.
-     */
-    public enum Reserve {
-        ORDINARY(2),
-        RECOVERY_BY_REGISTRAR(1),
-        RECOVERY_BY_PARTY(0);
-
-        private final int sixteenths;
-
-        Reserve(int sixteenths) {
-            this.sixteenths = sixteenths;
-        }
-    }
 
     private record Cached(ClientId key, Optional<Permit> permit, long generation) {}
 
@@ -82,7 +71,7 @@ public final class PermitTable {
         permitsByClient = RunMap.in(space, "permits");
         clientsByKey = RunMap.in(space, "successor-keys");
         countsByParty = space.map("permits-by-party", Codec.STRING, Codec.LONG);
-        quota = new StorageQuota(space);
+        quota = new StorageQuota(space, "", () -> StorageQuota.UNDECLARED_BYTES);
     }
 
     /** The charges for all that the executor itself stores for clients. */
@@ -177,54 +166,61 @@ public final class PermitTable {
         return countsByParty.getOrDefault(party, 0L);
     }
 
-    /** Stores a record, and refuses the command if that exceeds the quota of the client's party. */
+    /** Stores a record. If a client joins a party without room, this refuses the command, which must then be undone. */
     public void put(Permit next) {
-        put(next, Reserve.ORDINARY);
+        Optional<Holder> before =
+                find(next.client()).map(old -> journal.storage().holderOf(old.client()));
+        Holder holder = store(next);
+        boolean joins = !holder.isWaived()
+                && before.filter(old -> !old.isWaived() && old.party().equals(holder.party()))
+                        .isEmpty();
+        // A full store must not stop a handover of the group, which has no payer.
+        if (joins && journal.work().payer().isPresent()) {
+            quota.require(holder, 0);
+        }
     }
 
-    public void put(Permit next, Reserve kept) {
-        Optional<Permit> old = find(next.client());
-        long growth = bytesOf(next) - old.map(PermitTable::bytesOf).orElse(0L);
-        boolean keepsAccount = old.map(PermitTable::accountOf).equals(Optional.of(accountOf(next)));
-        // A full store must not stop a handover of the group, which has no payer.
-        if ((growth > 0 || !keepsAccount) && journal.work().payer().isPresent()) {
-            accountOf(next).ifPresent(account -> {
-                long reserve = quota.heldBy(account) * kept.sixteenths / 16;
-                quota.require(account, reserve + (keepsAccount ? growth : bytesOf(next)), growth, Mount.FIRST_VERSION);
-            });
+    /**
+     * Stores a record with a further key. If the client has no room, the sender's reserve takes the key. So no thief of a client's or
+     * a registrar's key can keep the party from a recovery.
+     */
+    public void putNextKey(Permit next, boolean isByParty) {
+        Holder holder = store(next);
+        Holder sender = quota.payer().orElse(holder);
+        Optional<String> shortage = quota.shortage(holder, KEY_BYTES);
+        if (shortage.isEmpty()) {
+            quota.charge(holder, /* isReserve= */ false, KEY_BYTES);
+        } else if (quota.fitsReserve(sender, KEY_BYTES) || (isByParty && quota.fitsOwnReserve(sender, KEY_BYTES))) {
+            quota.charge(sender, /* isReserve= */ true, KEY_BYTES);
+        } else {
+            throw new RefusedException(CoreStatus.STORAGE_QUOTA_EXHAUSTED, shortage.get());
         }
-        old.ifPresent(before -> book(before, -1));
-        book(next, 1);
+        clientsByKey.write(
+                SortKey.of(next.key().key()),
+                null,
+                ByteString.copyFrom(next.client().key().asReadOnlyByteBuffer()));
+        clearCache();
+    }
+
+    /** Writes a record, and lets all bytes of its client count for the party that it names. */
+    private Holder store(Permit next) {
+        Optional<Permit> old = find(next.client());
+        old.ifPresent(before -> count(before, -1));
+        count(next, 1);
         journal.prepare();
         journal.record((key, value) -> clearCache(), null, null);
         clearCache();
-        if (!next.key().equals(old.map(Permit::key).orElse(next.client()))) {
-            clientsByKey.write(
-                    SortKey.of(next.key().key()),
-                    null,
-                    ByteString.copyFrom(next.client().key().asReadOnlyByteBuffer()));
-        }
         permitsByClient.write(
                 SortKey.of(next.client().key()), old.map(CODEC::encode).orElse(null), CODEC.encode(next));
+        Holder holder = journal.storage().holderOf(next.client());
+        quota.charge(holder, /* isReserve= */ false, old.isEmpty() ? PERMIT_BYTES : 0);
+        StorageUsage.of(journal).file(holder, /* isReserve= */ true);
+        return holder;
     }
 
-    private void book(Permit permit, int sign) {
-        quota.book(accountOf(permit).map(StorageUsage::of).orElse(StorageQuota.GROUP), sign * bytesOf(permit));
+    private void count(Permit permit, int change) {
         if (permit.state() != Permit.State.DROPPED) {
-            countsByParty.put(permit.party(), count(permit.party()) + sign);
+            countsByParty.put(permit.party(), count(permit.party()) + change);
         }
-    }
-
-    private static long bytesOf(Permit permit) {
-        return PERMIT_BYTES + KEY_BYTES * permit.replacements();
-    }
-
-    /** Keys cost nothing, so all unlisted clients share one account. A party cannot have its name. */
-    private static Optional<ClientId> accountOf(Permit permit) {
-        return switch (permit.state()) {
-            case DROPPED, BANNED -> Optional.empty();
-            case UNLISTED -> Optional.of(PartyKeys.deriveAccount("(none)"));
-            default -> Optional.of(PartyKeys.deriveAccount(permit.party()));
-        };
     }
 }

@@ -94,13 +94,18 @@ public final class PermittedClients {
                 || (parties.isCurrent(key) && isAdmitted(key) && !isRevoked(key) && !parties.isSuspended(key));
     }
 
+    /** Whether the group serves only the clients that have a permit. */
+    boolean isRestricted() {
+        return policy.get().getRestricted();
+    }
+
     private boolean hasOffice(ClientId key) {
         Configuration newest = configurations.chain().newest();
         return newest.isAuthorityKey(key) || newest.replicaIdOf(key) >= 0;
     }
 
     private boolean isAdmitted(ClientId client) {
-        return !policy.get().getRestricted()
+        return !isRestricted()
                 || parties.ownerOf(client).isPresent()
                 || permits.find(client)
                         .filter(permit -> permit.state() != Permit.State.UNLISTED)
@@ -144,16 +149,8 @@ public final class PermittedClients {
 
     /** An owner that gives up its key becomes a client, so that it learns the outcome. Its command is its consent. */
     public void keepServing(Ordered handover) {
-        ClientId key = handover.client();
-        permits.put(new Permit(
-                key,
-                key,
-                "",
-                Permit.State.PERMITTED,
-                Permit.Role.CLIENT,
-                Permit.KeyRecovery.NONE,
-                ClientId.AUTHORITY,
-                handover.sequence(),
-                0));
+        permits.put(Permit.unlisted(handover.client())
+                .with(Permit.State.PERMITTED, Permit.Role.CLIENT)
+                .issuedBy(ClientId.AUTHORITY, handover.sequence()));
     }
 }

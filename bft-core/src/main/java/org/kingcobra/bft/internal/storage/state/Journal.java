@@ -3,7 +3,12 @@ package org.kingcobra.bft.internal.storage.state;
 import static com.google.common.base.Preconditions.checkArgument;
 import static org.kingcobra.bft.model.Invariants.check;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +52,8 @@ public final class Journal {
     private final StorageBudget storage = new StorageBudget();
     private LongSupplier idFloor = () -> 0;
     private LongSupplier outageMicros = () -> 0;
+    private final Map<Class<?>, Object> shared = new LinkedHashMap<>();
+    private final List<Runnable> beforeCommit = new ArrayList<>();
     private int changes;
     private PageStore pageStore = PageStore.ON_HEAP;
 
@@ -95,6 +102,16 @@ public final class Journal {
     /** The budget that the services among these collections share. */
     public StorageBudget storage() {
         return storage;
+    }
+
+    /** The one object of a class that these collections share. The first call creates it. */
+    public <T> T shared(Class<T> type, Function<Journal, T> factory) {
+        return type.cast(shared.computeIfAbsent(type, unused -> factory.apply(this)));
+    }
+
+    /** Lets a collection that defers its writes make them at each {@link #commit}. */
+    public void beforeCommit(Runnable writer) {
+        beforeCommit.add(writer);
     }
 
     /** Lets queries, which have no context, see {@link #idFloor} and {@link #outageMicros}. Only the executor calls this. */
@@ -173,6 +190,7 @@ public final class Journal {
 
     /** Makes all recorded changes final. */
     public void commit() {
+        beforeCommit.forEach(Runnable::run);
         Arrays.fill(keys, 0, changes, null);
         Arrays.fill(oldValues, 0, changes, null);
         changes = 0;

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Usage;
 
@@ -16,16 +16,12 @@ import org.kingcobra.bft.model.Usage;
 public final class StorageBudget {
     private static final int RESERVE_PARTS = 16;
 
-    private record User(
-            StateSpace space,
-            String name,
-            LongSupplier bytes,
-            LongSupplier capacityBytes,
-            ToLongFunction<ClientId> heldBy) {}
+    private record User(StateSpace space, String name, LongSupplier bytes, LongSupplier capacityBytes) {}
 
     private final List<User> users = new ArrayList<>();
     private LongSupplier bytesMax = () -> Long.MAX_VALUE;
     private Accounts accounts = Accounts.OF_KEYS;
+    private Function<ClientId, Holder> holders = Holder::unlisted;
 
     StorageBudget() {}
 
@@ -39,8 +35,9 @@ public final class StorageBudget {
         bytesMax = () -> bytes;
     }
 
-    /** For the executor: sets the accounts, before the first batch. */
-    public void shareAmong(Accounts ofGroup) {
+    /** For the executor: sets the accounts and their limits, before the first batch. */
+    public void shareAmong(Accounts ofGroup, Function<ClientId, Holder> limits) {
+        holders = limits;
         accounts = ofGroup;
     }
 
@@ -49,25 +46,9 @@ public final class StorageBudget {
         return accounts;
     }
 
-    /**
-     * The bytes that an account may store in a part of this capacity, whatever the others hold. The shares of all parties in all
-     * services make up half of the budget at most.
-     */
-    public long shareBytes(ClientId account, long capacityBytes) {
-        long services = users.stream()
-                .map(User::space)
-                .filter(StateSpace::isActive)
-                .distinct()
-                .count();
-        return accounts.equalPart(account, Math.min(capacityBytes, bytesMax() / Math.max(1, services)) / 2);
-    }
-
-    /** The bytes that an account holds in all services. This reads stored pages. */
-    public long heldBy(ClientId account) {
-        return users.stream()
-                .filter(user -> user.space.isActive())
-                .mapToLong(user -> user.heldBy.applyAsLong(account))
-                .sum();
+    /** The limits that apply to a client. */
+    public Holder holderOf(ClientId client) {
+        return holders.apply(client);
     }
 
     /** The whole budget. */
@@ -80,15 +61,9 @@ public final class StorageBudget {
      *
      * @param suffix follows the service's name in {@link #usage}
      * @param bytes reads replicated state in the heap, and counts no work
-     * @param heldBy gives the bytes of one account
      */
-    public void register(
-            StateSpace space,
-            String suffix,
-            LongSupplier bytes,
-            LongSupplier capacityBytes,
-            ToLongFunction<ClientId> heldBy) {
-        users.add(new User(space, space.name() + suffix, bytes, capacityBytes, heldBy));
+    public void register(StateSpace space, String suffix, LongSupplier bytes, LongSupplier capacityBytes) {
+        users.add(new User(space, space.name() + suffix, bytes, capacityBytes));
     }
 
     /** Stops counting a space. */
@@ -106,7 +81,7 @@ public final class StorageBudget {
     }
 
     /**
-     * The bytes that are free for a part that stores this much. A full service must not stop the others, so each part keeps a
+     * The bytes that are free for a part that stores this much, where no party has a share. A full service must not stop the others, so each part keeps a
      * reserve beyond the budget. The result may be negative, because timers and migrations are never refused.
      */
     public long freeBytes(long ownBytes) {

@@ -1,27 +1,128 @@
 package org.kingcobra.bft.internal.storage.store;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.codec.Codec;
-import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
+import org.kingcobra.bft.internal.storage.state.Holder;
+import org.kingcobra.bft.internal.storage.state.Journal;
 import org.kingcobra.bft.internal.storage.state.StateSpace;
-import org.kingcobra.bft.internal.storage.state.WorkMeter;
 import org.kingcobra.bft.model.ClientId;
 
-/** The stored bytes that each account is charged for, and their sum. Keys cost nothing, so the accounts lie on disk too. */
-public final class StorageUsage {
-    /** Most bookings change a buffered entry, which costs less than the journal would count. */
-    private static final int BOOKING_STEPS = 32;
+/**
+ * The one table of the bytes that each account holds in each part of the state. An account is a client, a party, or the reserve of
+ * either. A client's row names its party, and each booking changes both rows. The rows lie on disk, because there are millions.
+ *
+ * <p>A command books many entries to the same few accounts. So changed rows stay in memory, and are written once, when the journal
+ * commits. Between two commands, all rows are in the map.
+ */
+public final class StorageUsage implements Journal.Undoable {
+    /** The account of entries that a constructor or the group itself has written, and the party of a client that has none. */
+    public static final long NOBODY = 0;
 
-    private final WorkMeter work;
-    private final RunMap bytesByAccount;
-    private final ReplicatedCell<Long> totalBytes;
+    private static final String NAME = "storage-usage";
 
-    /** @param prefix begins the names of its collections */
-    public StorageUsage(StateSpace space, String prefix) {
-        work = space.work();
-        bytesByAccount = RunMap.in(space, prefix + "accounts");
-        totalBytes = space.cell(prefix + "bytes", Codec.LONG, 0L);
+    /** The bytes of one account. It is immutable. */
+    public static final class Row {
+        private static final Row EMPTY = new Row(new long[] {NOBODY, 0});
+        private static final int FIRST_PART = 2;
+
+        /** The party, 1 if the row is waived, and then the id and the bytes of each part that is not empty. */
+        private final long[] words;
+
+        private Row(long[] words) {
+            this.words = words;
+        }
+
+        public long party() {
+            return words[0];
+        }
+
+        private long chargedParty() {
+            return words[1] == 0 ? party() : NOBODY;
+        }
+
+        public long bytes() {
+            long sum = 0;
+            for (int at = FIRST_PART; at < words.length; at += 2) {
+                sum += words[at + 1];
+            }
+            return sum;
+        }
+
+        public long bytesIn(long part) {
+            int at = indexOf(part);
+            return at < words.length ? words[at + 1] : 0;
+        }
+
+        private int indexOf(long part) {
+            int at = FIRST_PART;
+            while (at < words.length && words[at] != part) {
+                at += 2;
+            }
+            return at;
+        }
+
+        private Row plus(long part, long bytes) {
+            int at = indexOf(part);
+            long[] next = Arrays.copyOf(words, Math.max(words.length, at + 2));
+            next[at] = part;
+            next[at + 1] += bytes;
+            if (next[at + 1] != 0) {
+                return new Row(next);
+            }
+            System.arraycopy(next, at + 2, next, at, next.length - at - 2);
+            return new Row(Arrays.copyOf(next, next.length - 2));
+        }
+
+        private Row under(long party, long waived) {
+            long[] next = words.clone();
+            next[0] = party;
+            next[1] = waived;
+            return new Row(next);
+        }
+
+        private static Row decode(@Nullable ByteString stored) {
+            if (stored == null) {
+                return EMPTY;
+            }
+            long[] words = new long[stored.size() / Long.BYTES];
+            stored.asReadOnlyByteBuffer().asLongBuffer().get(words);
+            return new Row(words);
+        }
+
+        private @Nullable ByteString encode() {
+            if (words.length == FIRST_PART) {
+                return null;
+            }
+            ByteBuffer bytes = ByteBuffer.allocate(words.length * Long.BYTES);
+            bytes.asLongBuffer().put(words);
+            return UnsafeByteOperations.unsafeWrap(bytes.array());
+        }
+    }
+
+    /** @param stored the row as the map has it; null if it has none */
+    private record Changed(@Nullable ByteString stored, Row row) {}
+
+    private final Journal journal;
+    private final RunMap rows;
+    private final TreeMap<Long, Changed> changed = new TreeMap<>();
+
+    private StorageUsage(Journal journal) {
+        this.journal = journal;
+        rows = new RunMap(NAME, journal);
+        journal.beforeCommit(this::writeChangedRows);
+    }
+
+    /** The table of all collections that share a journal. */
+    public static StorageUsage of(Journal journal) {
+        return journal.shared(StorageUsage.class, StorageUsage::new);
     }
 
     /** The stored form of an account, which is its first 64 bits. */
@@ -29,31 +130,107 @@ public final class StorageUsage {
         return account.key().asReadOnlyByteBuffer().getLong();
     }
 
-    public void takeOver(StorageUsage old) {
-        bytesByAccount.takeOver(old.bytesByAccount);
-        totalBytes.set(old.totalBytes());
+    /** The account of the bytes that a client or a party holds beyond its limit. */
+    public static long reserveOf(long account) {
+        return account == NOBODY ? NOBODY : ~account;
     }
 
-    public long totalBytes() {
-        return totalBytes.get();
+    /** Makes the table a part of the executor's state. */
+    public void declareIn(StateSpace space) {
+        space.add(NAME, rows);
     }
 
+    public Row row(long account) {
+        Changed open = changed.get(account);
+        return open != null ? open.row : Row.decode(rows.get(SortKey.of(account)));
+    }
+
+    /** The bytes of a client or a party in all services, with its reserve. */
     public long heldBy(ClientId account) {
-        return numberOf(bytesByAccount.get(SortKey.of(of(account))));
+        return row(of(account)).bytes() + row(reserveOf(of(account))).bytes();
     }
 
-    private static long numberOf(@Nullable ByteString stored) {
-        return stored == null ? 0 : SortKey.of(stored).toLong();
+    /** Whether the bytes of an account count for this party. */
+    public boolean isChargedTo(long account, ClientId party) {
+        return row(account).chargedParty() == of(party);
     }
 
-    /** Adds bytes to an account, or gives them back if they are negative. */
-    public void book(long account, long bytes) {
-        SortKey key = SortKey.of(account);
-        ByteString old = bytesByAccount.get(key);
-        long held = numberOf(old) + bytes;
-        long stepsBefore = work.stepsLeft();
-        bytesByAccount.write(key, old, held == 0 ? null : SortKey.of(held).toByteString());
-        totalBytes.set(totalBytes.get() + bytes);
-        work.count(BOOKING_STEPS - (stepsBefore - work.stepsLeft()));
+    /** Whether a permitted client has the same stored form as this key, or as its reserve. */
+    public boolean isTaken(ClientId key) {
+        return row(of(key)).party() != NOBODY || row(reserveOf(of(key))).party() != NOBODY;
+    }
+
+    /** Adds bytes to a client or its reserve, and to those of its present party. Returns their account. */
+    public long charge(Holder holder, boolean isReserve, long part, long bytes) {
+        long account = file(holder, isReserve);
+        book(account, part, bytes);
+        return account;
+    }
+
+    /** Moves the bytes of a client or its reserve to its present party, and returns their account. */
+    public long file(Holder holder, boolean isReserve) {
+        long client = of(holder.client());
+        long ofParty = holder.party().isPresent() ? of(holder.party().get()) : NOBODY;
+        long account = isReserve ? reserveOf(client) : client;
+        long party = isReserve ? reserveOf(ofParty) : ofParty;
+        long waived = holder.isWaived() ? 1 : 0;
+        Changed before = open(account);
+        Row old = before.row;
+        if (old.party() == party && old.words[1] == waived) {
+            changed.putIfAbsent(account, before); // It equals the stored row, so there is nothing to undo.
+            return account;
+        }
+        Row next = old.under(party, waived);
+        for (int at = Row.FIRST_PART; at < old.words.length; at += 2) {
+            add(old.chargedParty(), old.words[at], -old.words[at + 1]);
+            add(next.chargedParty(), old.words[at], old.words[at + 1]);
+        }
+        set(account, before, next);
+        return account;
+    }
+
+    /** Adds bytes to an account and to its party, or gives them back if they are negative. */
+    public void book(long account, long part, long bytes) {
+        add(add(account, part, bytes).chargedParty(), part, bytes);
+    }
+
+    private Row add(long account, long part, long bytes) {
+        if (account == NOBODY) {
+            return Row.EMPTY;
+        }
+        Changed before = open(account);
+        set(account, before, before.row.plus(part, bytes));
+        return before.row;
+    }
+
+    private Changed open(long account) {
+        Changed open = changed.get(account);
+        if (open != null) {
+            return open;
+        }
+        ByteString stored = rows.get(SortKey.of(account));
+        return new Changed(stored, Row.decode(stored));
+    }
+
+    private void set(long account, Changed before, Row next) {
+        long stepsBefore = journal.work().stepsLeft();
+        journal.record(this, account, before);
+        journal.work().count(journal.work().stepsLeft() - stepsBefore); // The write at the commit is counted.
+        changed.put(account, new Changed(before.stored, next));
+    }
+
+    @Override
+    public void undo(@Nullable Object key, @Nullable Object oldValue) {
+        changed.put((Long) requireNonNull(key), (Changed) requireNonNull(oldValue));
+    }
+
+    private void writeChangedRows() {
+        for (Map.Entry<Long, Changed> each = changed.pollFirstEntry(); each != null; each = changed.pollFirstEntry()) {
+            ByteString stored = each.getValue().stored;
+            ByteString next = each.getValue().row.encode();
+            if (!Objects.equals(stored, next)) {
+                rows.write(SortKey.of(each.getKey()), stored, next);
+            }
+        }
     }
 }
