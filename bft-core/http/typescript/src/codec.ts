@@ -126,6 +126,7 @@ const SCALARS: Record<string, Scalar | undefined> = {
   BIG_INTEGER: spelled(isLong, canonicalDecimal),
   BYTES: HEX,
   CLIENT_ID: HEX_32,
+  CLIENT_KEY: HEX_32,
   DIGEST: HEX_32,
   // The bytes within the library's own messages.
   RAW: { ...TEXT, accepts: () => true, write: (out, value) => out.bytes(value), read: input => input.bytes() },

@@ -208,7 +208,7 @@ final class CaseProcedure {
         CourtCase open = cases.requireTurn(seal.caseNumber(), call, Phase.SEAL, Phase.WAITING);
         // A salt is lost with its key. A sealed arbiter has a turn here only in a waiting case, where any may seal
         // late.
-        boolean hasNewKey = !call.keyOf(call.client()).equals(call.client());
+        boolean hasNewKey = !call.keyOf(call.client()).asId().equals(call.client());
         call.require(!open.hasSealed(call.client()) || hasNewKey, CourtStatus.NOT_YOUR_TURN);
         call.require(seal.round() == open.panels().size() - 1, CourtStatus.WRONG_PHASE, CourtReason.OTHER_PANEL.with());
         vote(open, new Ballot(call.client(), Optional.of(seal.seal()), Optional.empty()), call);

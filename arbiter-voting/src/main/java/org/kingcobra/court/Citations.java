@@ -39,7 +39,7 @@ final class Citations {
     }
 
     private void cite(Cite cite, Invocation call) {
-        ClientId key = call.clientOf(cite.key());
+        ClientId key = cite.key();
         Standing standing = members.standing(call.client());
         call.require(standing != Standing.SUSPENDED, CourtStatus.SUSPENDED);
         call.require(standing == Standing.GOOD, CourtStatus.NOT_A_MEMBER, CourtReason.CITATION_NEEDS_BOND.with());

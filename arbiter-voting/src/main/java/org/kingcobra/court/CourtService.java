@@ -74,8 +74,7 @@ public final class CourtService implements Standing.Registry, MarketCourt {
         forServices.action(Offence.Prove.class, verdicts::prove);
         forServices.action(
                 Offence.Observe.class,
-                (seen, call) ->
-                        scores.observe(new ScoreKey(call.clientOf(seen.key()), seen.offence()), seen.isBad(), call));
+                (seen, call) -> scores.observe(new ScoreKey(seen.key(), seen.offence()), seen.isBad(), call));
 
         service.on(DoubleSpendAttempted.class, this::onDoubleSpend);
         service.on(SensorAccused.class, this::onSensorAccused);

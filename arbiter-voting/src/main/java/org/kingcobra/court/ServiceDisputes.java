@@ -41,7 +41,7 @@ final class ServiceDisputes {
     }
 
     Claim claim(Offence.Ask ask, Invocation call) {
-        ClientId accused = call.clientOf(ask.accused());
+        ClientId accused = ask.accused();
         call.require(call.nowMicros() > 0, CourtStatus.AGREED_TIME_UNKNOWN);
         call.require(!accused.equals(call.client()), CourtStatus.ACCUSES_ITSELF);
         call.require(

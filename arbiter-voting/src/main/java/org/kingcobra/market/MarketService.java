@@ -73,7 +73,7 @@ public final class MarketService {
 
     /** A joint transaction is a trade, so a suspended client may neither send nor sign one. */
     private static void admit(JointTransaction trade, Invocation call) {
-        Stream.concat(Stream.of(call.client()), trade.signers().stream().map(call::clientOf))
+        Stream.concat(Stream.of(call.client()), trade.signers().stream())
                 .filter(party -> call.standing(party) == Standing.SUSPENDED)
                 .findFirst()
                 .ifPresent(party -> {

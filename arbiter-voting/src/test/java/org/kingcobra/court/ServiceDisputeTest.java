@@ -23,6 +23,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
@@ -60,7 +61,8 @@ class ServiceDisputeTest {
     record Complain(String shipment, ClientId carrier, String question, String evidence, boolean isSlow)
             implements Command<Long> {}
 
-    record Accuse(ClientId carrier) implements Command<Long> {}
+    /** The handler takes the key for an id, as if it had stored that id before it became a later key. */
+    record Accuse(ClientKey carrier) implements Command<Long> {}
 
     record Freeze(boolean isFrozen) implements Command<Done> {}
 
@@ -87,7 +89,8 @@ class ServiceDisputeTest {
             Disputes<String> quick = Disputes.declare(service, OFFENCE, String.class, settle);
             Disputes<String> slow = Disputes.declare(service, "lost goods", String.class, WEEKS, settle, divide);
             service.event(Settled.class);
-            service.command(Accuse.class, (claim, call) -> slow.open(call, "truck 8", claim.carrier, "Lost?", ""));
+            service.command(
+                    Accuse.class, (claim, call) -> slow.open(call, "truck 8", claim.carrier.asId(), "Lost?", ""));
             service.action(Freeze.class, (freeze, call) -> frozen.set(freeze.isFrozen));
             service.command(Complain.class, (claim, call) -> {
                 Disputes<String> claims = claim.isSlow ? slow : quick;
@@ -155,7 +158,10 @@ class ServiceDisputeTest {
     void noDisputeOpensAgainstAnIdThatASplitCouldNotPay() {
         Identity later = ServiceHarness.identity("later key");
         carrier.client.call(ClientRequests.ReplaceKey.signedBy(later, carrier.client.groupId(), carrier.key));
-        assertRefused(LedgerStatus.PAYEE_UNKNOWN, shipper.client, new Accuse(later.id()));
+        assertRefused(LedgerStatus.PAYEE_UNKNOWN, shipper.client, new Accuse(ClientKey.of(later.id())));
+
+        long number = shipper.client.call(new Complain("truck 9", later.id(), "Lost?", "", /* isSlow= */ true));
+        assertEquals(carrier.key, court.openCase(number).matter().accused());
     }
 
     @Test

@@ -233,7 +233,7 @@ public interface Client extends AutoCloseable {
      * @return a handle that ends the subscription when closed
      * @throws IllegalArgumentException if the type is an interface or cannot be serialized
      * @throws RefusedException unless exactly one service publishes the type, or with {@link CoreStatus#TYPES_DIFFER} if
-     *     that service defines it differently
+     *     that service defines it differently, or with {@link CoreStatus#MALFORMED_COMMAND} if the subject names a client by a later key
      * @throws ClientException if the group does not answer
      */
     <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener);

@@ -181,15 +181,11 @@ final class CoinBook {
         open(payee, call);
     }
 
-    /**
-     * The receiver of a debt. An existing account was admitted once, so it is never refused. In an open group, its key may have
-     * become the new key of a party since.
-     */
-    ClientId creditor(ClientId payee, Invocation call) {
+    /** Checks the receiver of a debt. An existing account was admitted once, so it is never refused. */
+    void requireCreditor(ClientId payee, Invocation call) {
         if (!call.isKnown(payee) && !accounts.contains(payee)) {
             Ledger.requireKnown(payee, call);
         }
-        return call.clientOf(payee);
     }
 
     /** Opens a key's account if it has none, within the sender's storage quota. */

@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.MapRange;
@@ -145,9 +146,11 @@ final class EscrowBook {
             call.require(!hasExpired(escrow, call), LedgerStatus.DEADLINE_PASSED);
             call.broadcast(new EscrowReleased(id, escrow.payer, escrow.payee, escrow.value()));
         }
+        // In an open group, the stored payee may have become the new key of a party since.
+        ClientId payee = call.clientOf(ClientKey.of(escrow.payee));
         return coins.post(call, posting -> {
             close(id, posting, call);
-            escrow.coin.ifPresent(coin -> posting.handOver(escrow.orderTo(call.clientOf(escrow.payee)), List.of(coin)));
+            escrow.coin.ifPresent(coin -> posting.handOver(escrow.orderTo(payee), List.of(coin)));
             return escrow.value();
         });
     }
@@ -167,7 +170,8 @@ final class EscrowBook {
         return coins.post(call, posting -> {
             Coin coin = escrow.coin.orElseThrow();
             posting.unlock(coin);
-            Hop hop = posting.pay(escrow.orderTo(coins.creditor(part.to(), call)), part.amount(), List.of(coin));
+            coins.requireCreditor(part.to(), call);
+            Hop hop = posting.pay(escrow.orderTo(part.to()), part.amount(), List.of(coin));
             hop.change().ifPresent(rest -> posting.lock(rest, id));
             escrows.put(id, new Escrow(escrow.payer, escrow.payee, hop.change(), escrow.reference, escrow.deadline));
             return hop.payment();
@@ -260,7 +264,7 @@ final class EscrowBook {
     private static void requireClient(
             EscrowId id, Escrow escrow, ClientId entitled, LedgerStatus otherwise, Invocation call) {
         call.require(id.issuer() == Ledger.TAG, LedgerStatus.HELD_BY_A_SERVICE);
-        call.require(call.clientOf(entitled).equals(call.client()), otherwise);
+        call.require(call.clientOf(ClientKey.of(entitled)).equals(call.client()), otherwise);
         call.require(!isReservation(id, escrow), LedgerStatus.RESERVED_FOR_SLIPS);
     }
 

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -89,7 +90,7 @@ public final class JointTransaction {
      */
     public record Part(
             ClientId signer,
-            ClientId key,
+            ClientKey key,
             String reference,
             long deadlineMicros,
             List<CoinPayment> payments,
@@ -101,7 +102,7 @@ public final class JointTransaction {
                 long deadlineMicros,
                 List<CoinPayment> payments,
                 List<Delivery> deliveries) {
-            this(signer, signer, reference, deadlineMicros, payments, deliveries);
+            this(signer, ClientKey.of(signer), reference, deadlineMicros, payments, deliveries);
         }
 
         /**
@@ -222,8 +223,8 @@ public final class JointTransaction {
      * @throws IllegalArgumentException if the signer has no part
      */
     public JointTransaction signUnchecked(Identity signer) {
-        List<ClientId> keys = parts.stream().map(Part::key).toList();
-        int at = keys.indexOf(signer.id());
+        List<ClientKey> keys = parts.stream().map(Part::key).toList();
+        int at = keys.indexOf(ClientKey.of(signer.id()));
         checkArgument(at >= 0, "expected one of the signers %s, got %s", keys, signer.id());
         List<ByteString> all = new ArrayList<>(signatures);
         all.set(at, signer.sign(id));
@@ -254,7 +255,7 @@ public final class JointTransaction {
     }
 
     private boolean hasValidSignature(int part) {
-        return Ed25519.fastest().verify(parts.get(part).key, id, signatures.get(part));
+        return Ed25519.fastest().verify(parts.get(part).key.asId(), id, signatures.get(part));
     }
 
     /** The digest of the terms, which each party signs. Signatures do not change it. */

@@ -5,6 +5,7 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -66,7 +67,8 @@ public final class Ledger {
     public static void requireKnown(ClientId payee, Invocation call) {
         if (!call.isKnown(payee)
                 && call.serviceTags().stream().map(Money::account).noneMatch(payee::equals)) {
-            ClientId client = call.clientOf(payee);
+            // A joint transaction or a stored id can name a later key, which the dispatcher does not see.
+            ClientId client = call.clientOf(ClientKey.of(payee));
             throw new RefusedException(
                     LedgerStatus.PAYEE_UNKNOWN,
                     client.equals(payee)

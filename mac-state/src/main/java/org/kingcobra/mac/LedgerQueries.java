@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -174,9 +175,9 @@ public final class LedgerQueries {
     public record CoinState(Optional<ClientId> holder, long hop, long denomination, CoinCondition condition) {}
 
     /**
-     * Asks for all free coins of a key, ascending by value. There are at most {@value Ledger#COINS_MAX}.
+     * Asks for all free coins of a client, ascending by value. There are at most {@value Ledger#COINS_MAX}.
      *
-     * @param holder the holder's key
+     * @param holder the holder's id
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record HoldingsOf(ClientId holder) implements Query<List<Coin>> {}
@@ -226,7 +227,7 @@ public final class LedgerQueries {
     /**
      * Asks for a page of a holder's goods receipts, ascending by id. {@link Digest#ZERO} precedes all ids.
      *
-     * @param holder the holder's key
+     * @param holder the holder's id
      * @param after the last id of the previous page
      */
     @API(status = API.Status.EXPERIMENTAL)
@@ -240,6 +241,24 @@ public final class LedgerQueries {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record ReceiptPage(List<GoodsReceipt> receipts, boolean hasMore) {}
+
+    /**
+     * Asks for what a key had received before it became a party's new key. That can happen only in a group that serves every key.
+     *
+     * @param key a current or former key of the reader's party
+     * @param after the last receipt's id of the previous page, or {@link Digest#ZERO}
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record HeldByKey(ClientKey key, Digest after) implements Query<KeyHoldings> {}
+
+    /**
+     * What the ledger holds under one key.
+     *
+     * @param coins all its free coins, ascending by value
+     * @param receipts one page of its goods receipts
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record KeyHoldings(List<Coin> coins, ReceiptPage receipts) {}
 
     /**
      * Asks for the next {@value #PAGE_PAYMENTS} hops that the ledger keeps, oldest first and without their references.

@@ -29,10 +29,12 @@ import org.kingcobra.mac.LedgerQueries.CoinState;
 import org.kingcobra.mac.LedgerQueries.EscrowPage;
 import org.kingcobra.mac.LedgerQueries.EscrowState;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
+import org.kingcobra.mac.LedgerQueries.HeldByKey;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.KeyHoldings;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.PaymentPage;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
@@ -80,7 +82,8 @@ public final class LedgerService implements StakeRegistry {
         service.on(
                 ReplaceKey.class,
                 (replace, call) -> call.require(
-                        !coins.hasAccount(replace.newKey()) && !receipts.isHolder(replace.newKey()),
+                        !coins.hasAccount(replace.newKey().asId())
+                                && !receipts.isHolder(replace.newKey().asId()),
                         CoreStatus.PERMIT_REFUSED,
                         LedgerReason.KEY_IS_A_PAYEE.with()));
         service.event(Received.class, Received::isVisible);
@@ -128,6 +131,10 @@ public final class LedgerService implements StakeRegistry {
         service.action(Commit.class, transactions::commit);
         service.command(OutcomeOf.class, transactions::outcome);
         guard(service, ReceiptsOf.class, receipts::page);
+        guard(service, HeldByKey.class, (query, access) -> {
+            ClientId holder = access.require(query.key().asId());
+            return new KeyHoldings(holdings(holder), receipts.page(new ReceiptsOf(holder, query.after()), access));
+        });
     }
 
     private void defineQueries(Definition service) {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Delivery;
@@ -116,7 +117,8 @@ public final class MacTransaction {
         List<CoinPayment> payments = IntStream.range(0, coins.size())
                 .mapToObj(i -> new CoinPayment(spends.get(i), coins.get(i).denomination()))
                 .toList();
-        Part part = new Part(owner.id(), owner.client().key(), reference, deadlineMicros, payments, deliveries);
+        Part part = new Part(
+                owner.id(), ClientKey.of(owner.client().key()), reference, deadlineMicros, payments, deliveries);
         JointTransaction proposal = JointTransaction.of(owner.groupId(), List.of(part));
         proposed = Optional.of(part);
         return proposal;
@@ -135,7 +137,7 @@ public final class MacTransaction {
     public JointTransaction sign(JointTransaction terms, Identity signer) {
         checkState(!ended && proposed.isPresent(), "expected a transaction that is proposed and not yet signed");
         checkArgument(
-                signer.id().equals(proposed.get().key()),
+                signer.id().equals(proposed.get().key().asId()),
                 "expected the identity of %s, got %s",
                 owner.id(),
                 signer.id());

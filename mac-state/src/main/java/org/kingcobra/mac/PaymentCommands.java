@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
@@ -56,7 +57,7 @@ final class PaymentCommands {
     Payment payOut(Money.Payout payout, Invocation call) {
         ClientId payee = payout.payee();
         if (payout.amount() > 0) {
-            payee = coins.creditor(payee, call);
+            coins.requireCreditor(payee, call);
             coins.open(payee, call);
         }
         return payAmount(
@@ -85,7 +86,7 @@ final class PaymentCommands {
         transfer.spends().forEach(spend -> coins.admitPayee(spend.receiver(), call));
         ClientId payer = coins.find(transfer.spends().get(0).coin())
                 .map(CoinBook.Holding::holder)
-                .filter(holder -> call.clientOf(holder).equals(call.client()))
+                .filter(holder -> call.clientOf(ClientKey.of(holder)).equals(call.client()))
                 .orElse(call.client());
         return coins.post(call, posting -> posting.transfer(kindOf(call), payer, transfer.spends()));
     }

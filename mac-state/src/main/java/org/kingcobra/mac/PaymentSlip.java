@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -19,24 +20,25 @@ import org.kingcobra.bft.schema.RecordCodec;
  * cannot accidentally promise a coin twice. A replacement of your key voids its slips, so let them be redeemed first.
  *
  * @param signer the key that has signed. Its client is the payer, whose id {@code ClientRequests.ClientOf} returns
- * @param spend the coin and its receiver
+ * @param spend the coin and its receiver's id. The signature covers it, so the group refuses a later key here
  * @param deadlineMicros the agreed time at which the slip expires, in microseconds since the epoch
  * @param signature the payer's signature over the group's id and the other components
  */
-public record PaymentSlip(ClientId signer, Spend spend, long deadlineMicros, ByteString signature) {
+public record PaymentSlip(ClientKey signer, Spend spend, long deadlineMicros, ByteString signature) {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra payment slip 1");
 
     /** Signs a slip without reserving its coin. Prefer {@link BlankSlip#payTo}, which signs only once. */
     public static PaymentSlip sign(Digest group, Identity payer, Spend spend, long deadlineMicros) {
-        PaymentSlip unsigned = new PaymentSlip(payer.id(), spend, deadlineMicros, ByteString.EMPTY);
-        return new PaymentSlip(payer.id(), spend, deadlineMicros, payer.sign(unsigned.digest(group)));
+        ClientKey signer = ClientKey.of(payer.id());
+        PaymentSlip unsigned = new PaymentSlip(signer, spend, deadlineMicros, ByteString.EMPTY);
+        return new PaymentSlip(signer, spend, deadlineMicros, payer.sign(unsigned.digest(group)));
     }
 
     private Digest digest(Digest group) {
         return Digest.hasher()
                 .addSized(DOMAIN)
                 .add(group)
-                .add(signer.key())
+                .add(signer.bytes())
                 .add(spend.coin().serial())
                 .add(spend.hop())
                 .add(spend.receiver().key())
@@ -51,7 +53,7 @@ public record PaymentSlip(ClientId signer, Spend spend, long deadlineMicros, Byt
 
     /** Whether the {@link #signer} signed it, for this group. */
     public boolean isSigned(Digest group) {
-        return Ed25519.fastest().verify(signer, digest(group), signature);
+        return Ed25519.fastest().verify(signer.asId(), digest(group), signature);
     }
 
     boolean isValidAt(Instant time) {

@@ -24,6 +24,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -35,6 +36,7 @@ import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
+import org.kingcobra.mac.LedgerQueries.HeldByKey;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
@@ -60,6 +62,7 @@ class DecoderProperties {
             new Redeem(PaymentSlip.sign(ServiceHarness.groupId(), BOB, spend(3, 0, ALICE), DEADLINE)),
             new Pay(BOB.id(), 3, "tea"),
             new ReceiptsOf(BOB.id(), Digest.ZERO),
+            new HeldByKey(ClientKey.of(BOB.id()), Digest.ZERO),
             new HopsAfter(1),
             new HoldersOf(List.of(new CoinId(3))),
             new TrailOf(new CoinId(3), 2),

@@ -159,7 +159,10 @@ class DoubleSpendTest {
                 redeem(ALICE, spend(1, 2, CAROL)).slip(),
                 redeem(BOB, spend(1, 0, CAROL)).slip(),
                 PaymentSlip.sign(GROUP, ALICE, spend(1, 0, CAROL), 1))) {
-            assertNotEquals("", new DoubleSpend(innocent, spent).reasonAgainst(GROUP, innocent.signer()));
+            assertNotEquals(
+                    "",
+                    new DoubleSpend(innocent, spent)
+                            .reasonAgainst(GROUP, innocent.signer().asId()));
         }
     }
 

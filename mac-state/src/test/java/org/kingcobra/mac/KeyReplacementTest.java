@@ -19,6 +19,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -31,6 +32,8 @@ import org.kingcobra.mac.LedgerCommands.OutcomeOf;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money.Pay;
 
@@ -56,9 +59,20 @@ class KeyReplacementTest {
 
         DoubleSpend evidence = ((Redeemed.DoubleSpent) answer).evidence();
         assertEquals(ALICE.id(), evidence.accused());
-        assertEquals(next.id(), evidence.slip().signer());
+        assertEquals(next.id(), evidence.slip().signer().asId());
         assertEquals("", evidence.reasonAgainst(GROUP, ALICE.id()));
         assertEquals(List.of(new DoubleSpendAttempted(evidence)), cast.heard);
+    }
+
+    @Test
+    void aLaterKeyNamesTheAccountOfItsClient() {
+        Identity next = cast.replaceKey(ALICE);
+        assertEquals(ALICE.id(), cast.done(BOB, new Pay(next.id(), 5)).to());
+
+        assertEquals(
+                25, cast.call(MINT, new BalancesOf(List.of(next.id()))).get(0).value());
+        assertEquals(cast.call(next, new StatementOf(ALICE.id(), 0)), cast.call(next, new StatementOf(next.id(), 0)));
+        cast.refused(CoreStatus.NOT_A_READER, BOB, new BalancesOf(List.of(next.id())));
     }
 
     @Test
@@ -94,7 +108,7 @@ class KeyReplacementTest {
         cast.refused(LedgerStatus.SIGNER_REVOKED, CAROL, new Commit(old));
         assertEquals(Outcome.ABORTED, cast.call(CAROL, new OutcomeOf(old)));
         assertEquals(List.of(), old.missingSigners());
-        Part forged = new Part(ALICE.id(), CAROL.id(), "", DEADLINE, part.payments(), List.of());
+        Part forged = new Part(ALICE.id(), ClientKey.of(CAROL.id()), "", DEADLINE, part.payments(), List.of());
         cast.refused(
                 LedgerStatus.SIGNER_REVOKED,
                 CAROL,

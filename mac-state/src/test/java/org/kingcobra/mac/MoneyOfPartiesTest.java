@@ -33,6 +33,7 @@ import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
@@ -42,11 +43,11 @@ import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
-import org.kingcobra.mac.LedgerQueries.HoldingsOf;
-import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
+import org.kingcobra.mac.LedgerQueries.HeldByKey;
 
 /** Coins survive a change of keys, and no rival or service takes them. */
 class MoneyOfPartiesTest {
+    private static final HeldByKey HELD_BY_CAROL = new HeldByKey(ClientKey.of(CAROL.id()), Digest.ZERO);
     private static final int TAG = 20;
     private static final Identity CLERK = ServiceHarness.identity("clerk");
 
@@ -235,15 +236,17 @@ class MoneyOfPartiesTest {
         renewBob(cast, BOB, CAROL);
         renewBob(cast, CAROL, third);
         new GroupAuthority(cast.harness.client(third)).permit(CLERK);
-        Coin coin = cast.call(third, new HoldingsOf(CAROL.id())).get(0);
+        Coin coin = cast.call(third, HELD_BY_CAROL).coins().get(0);
 
+        cast.refused(CoreStatus.NOT_A_READER, ALICE, HELD_BY_CAROL);
         cast.refused(LedgerStatus.NOT_THE_OWNER, ALICE, transfer(coin.to(ALICE.id())));
         cast.refused(LedgerStatus.NOT_THE_OWNER, CLERK, transfer(coin.to(CLERK.id())));
         cast.refused(CoreStatus.CLIENT_NOT_PERMITTED, CAROL, transfer(coin.to(ALICE.id())));
         cast.refused(LedgerStatus.NOT_THE_PAYER, CLERK, new Money.Release(owed));
         cast.done(third, transfer(coin.to(BOB.id())));
         cast.done(third, new Money.Release(owed));
-        cast.assertBalances(5, 25, 0);
+        cast.assertBalances(5, 25, 25); // The third id is a key of Bob now.
+        assertEquals(List.of(), cast.call(third, HELD_BY_CAROL).coins());
     }
 
     @Test
@@ -253,9 +256,7 @@ class MoneyOfPartiesTest {
         JointTransaction gift = JointTransaction.of(id, List.of(Trades.issuing(Trades.TEA, CAROL, "", 1)));
         cast.done(ALICE, new Commit(gift.signUnchecked(ALICE)));
         renewBob(cast, BOB, CAROL);
-        GoodsReceipt tea = cast.call(CAROL, new ReceiptsOf(CAROL.id(), Digest.ZERO))
-                .receipts()
-                .get(0);
+        GoodsReceipt tea = cast.call(CAROL, HELD_BY_CAROL).receipts().receipts().get(0);
 
         JointTransaction theft = JointTransaction.of(
                 id, List.of(Trades.handing(new GoodsReceipt(tea.id(), tea.goods(), MINT.id(), 0), MINT)));

@@ -15,10 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Commit;
@@ -39,9 +42,7 @@ class UnknownPayeeTest {
         cast.done(MINT, new MintAmount(10, Money.account(SHOP)));
     }
 
-    private void assertNothingReaches(ClientId payee) {
-        EscrowId escrow = cast.viaShop(ALICE, new Money.Hold(BOB.id(), 10)).escrow();
-        Coin coin = cast.ledger().holdings(ALICE.id()).get(0);
+    private void assertNoJointTransactionReaches(ClientId payee, Coin coin) {
         Digest group = cast.harness.client(ALICE).groupId();
         Delivery tea = new Delivery(Trades.TEA, payee, Optional.empty(), 0);
         for (Part part : List.of(
@@ -52,6 +53,13 @@ class UnknownPayeeTest {
                     BOB,
                     new Commit(JointTransaction.of(group, List.of(part)).signUnchecked(ALICE)));
         }
+    }
+
+    private void assertNothingReaches(ClientId payee) {
+        EscrowId escrow = cast.viaShop(ALICE, new Money.Hold(BOB.id(), 10)).escrow();
+        Coin coin = cast.ledger().holdings(ALICE.id()).get(0);
+        Digest group = cast.harness.client(ALICE).groupId();
+        assertNoJointTransactionReaches(payee, coin);
         cast.refused(LedgerStatus.PAYEE_UNKNOWN, MINT, new MintAmount(1, payee));
         cast.refused(LedgerStatus.PAYEE_UNKNOWN, MINT, new ListStock(new Stock("A", payee, 1, 1, 1)));
         for (Request<?> request : List.<Request<?>>of(
@@ -81,16 +89,19 @@ class UnknownPayeeTest {
     }
 
     @Test
-    void aLaterKeyGetsNothingInAnOpenGroupAndTheRefusalNamesItsClient() {
+    void signedTermsCannotNameALaterKeyAndTheRefusalNamesItsClient() {
         cast.decide(authority -> authority.serve(ClientPolicy.OPEN));
-        ClientId later = cast.replaceKey(CAROL).id();
-        assertNothingReaches(later);
-        assertTrue(cast.harness
-                .client(ALICE)
-                .submit(new Pay(later, 1))
-                .join()
-                .explanation()
-                .contains(CAROL.id().toHex()));
+        Identity later = cast.replaceKey(CAROL);
+        Coin coin = cast.ledger().holdings(ALICE.id()).get(0);
+        Digest group = cast.harness.client(ALICE).groupId();
+        assertNoJointTransactionReaches(later.id(), coin);
+
+        Answer<?> answer = cast.harness
+                .client(later)
+                .submit(new Redeem(PaymentSlip.sign(group, ALICE, coin.to(later.id()), DEADLINE)))
+                .join();
+        assertTrue(answer.is(CoreStatus.MALFORMED_COMMAND), answer::toString);
+        assertTrue(answer.explanation().contains(CAROL.id().toHex()));
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Usage;
@@ -47,12 +48,13 @@ public final class ClientRequests {
      * @param recovery a later permit cannot change it
      * @param consent the key's signature of {@link #statement}
      */
-    public record PermitClient(ClientId key, String party, KeyRecovery recovery, ByteString consent)
+    public record PermitClient(ClientKey key, String party, KeyRecovery recovery, ByteString consent)
             implements Command<ClientId> {
 
         /** The command with the key's consent. It holds no secret, so the key's owner can hand it to a registrar. */
         public static PermitClient signedBy(Identity key, Digest groupId, String party, KeyRecovery recovery) {
-            return new PermitClient(key.id(), party, recovery, key.sign(statement(groupId, party, recovery)));
+            return new PermitClient(
+                    ClientKey.of(key.id()), party, recovery, key.sign(statement(groupId, party, recovery)));
         }
 
         /** The digest that a key signs to become a client of a party. */
@@ -78,16 +80,16 @@ public final class ClientRequests {
      * The standard services no longer accept its signatures either, such as payment slips that are still unredeemed.
      * The client's current key may send it. With {@link KeyRecovery#BY_PARTY}, so may the party, and its recovery registrars for a customer.
      *
-     * @param client the client's id
+     * @param client the client's id. The proof covers it, so a later key is refused as {@link CoreStatus#MALFORMED_COMMAND}
      * @param newKey a key that has never been used in this group, not even as a payee. A service that keeps something for
      *     that key can refuse this command in a {@code Definition.on} listener, as the ledger does
      * @param proof the new key's signature of {@link #statement}, so that a mistyped key loses nothing
      */
-    public record ReplaceKey(ClientId client, ClientId newKey, ByteString proof) implements Command<Done> {
+    public record ReplaceKey(ClientId client, ClientKey newKey, ByteString proof) implements Command<Done> {
 
         /** The command with the new key's proof of possession. It holds no secret. */
         public static ReplaceKey signedBy(Identity newKey, Digest groupId, ClientId client) {
-            return new ReplaceKey(client, newKey.id(), newKey.sign(statement(groupId, client)));
+            return new ReplaceKey(client, ClientKey.of(newKey.id()), newKey.sign(statement(groupId, client)));
         }
 
         /** The digest that a key signs to become the key of a client. */
@@ -129,7 +131,7 @@ public final class ClientRequests {
     public record DropPermits(long sinceBatch, Optional<ClientId> after) implements Command<PermitPage> {}
 
     /** Asks for the id of the client whose current or former key this is. Any other key is its own id. */
-    public record ClientOf(ClientId key) implements Query<ClientId> {}
+    public record ClientOf(ClientKey key) implements Query<ClientId> {}
 
     /** Asks for a client's record. It is empty unless the reader is that client, its party or a registrar of its party. */
     public record PermitOf(ClientId client) implements Query<Optional<Permit>> {}

@@ -410,10 +410,14 @@ public final class EventFollower<E> implements AutoCloseable {
         return encode(query);
     }
 
-    /** The named query for the newest position. It asks for all subjects, so that no guard refuses it. */
+    /** The named query for the newest position. It asks for all subjects, so that no guard refuses it, but a later key does. */
     ByteString requestForNewest() {
-        List<String> topics = query.topics().stream()
-                .map(topic -> ReadEvents.allSubjectsOf(ReadEvents.nameOf(topic)))
+        List<String> topics = Stream.concat(
+                        query.topics().stream().map(topic -> ReadEvents.allSubjectsOf(ReadEvents.nameOf(topic))),
+                        query.topics().stream()
+                                .limit(1)
+                                .filter(topic -> !ReadEvents.idsIn(topic).isEmpty())
+                                .map(ReadEvents::withoutType))
                 .toList();
         return encode(new ReadEvents(Start.NEWEST, Position.START, topics, query.hashes()));
     }

@@ -104,7 +104,8 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
         MONTH_DAY("string"),
         ZONE_OFFSET("string"),
         PERIOD("string"),
-        CURRENCY("string");
+        CURRENCY("string"),
+        CLIENT_KEY("bytes");
 
         private final String scalar;
 

@@ -197,6 +197,7 @@ public final class ProtoFile {
             case SHORT -> "-32768 to 32767";
             case CHARACTER -> "a UTF-16 code unit";
             case CLIENT_ID -> "a public key of 32 bytes";
+            case CLIENT_KEY -> "one particular public key of 32 bytes, which never stands for its client";
             case DIGEST -> "a SHA-256 digest of 32 bytes";
             case UUID -> "a UUID in lower case, with hyphens";
             case LOCAL_DATE -> "a date as in ISO 8601, such as 2030-12-31";

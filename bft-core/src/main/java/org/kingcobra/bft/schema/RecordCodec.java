@@ -16,10 +16,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -37,7 +39,7 @@ import org.kingcobra.bft.schema.Shape.Union;
  * <p>A type is made of records, enums, sealed interfaces, {@code List}, {@code Set}, {@code Map}, their sorted and navigable
  * interfaces, {@code Optional} and generated protobuf messages without maps. Its scalars are the primitives and their boxes,
  * {@code String}, {@code ByteString}, {@code UUID}, {@code BigDecimal}, {@code BigInteger}, {@code Currency}, {@link ClientId},
- * {@link Digest}, and the values of {@code java.time} that need no zone rules. No value is null, and messages nest at most 32
+ * {@link ClientKey}, {@link Digest}, and the values of {@code java.time} that need no zone rules. No value is null, and messages nest at most 32
  * deep. A decoded set or map is immutable and ascends, whatever class was encoded. A sorted field must have that order already.
  *
  * <p>A record's fields have their positions as numbers, so a record grows only at its end ({@link Since}). Decoding calls
@@ -283,9 +285,18 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /** As {@link #decodeRequest(ByteString, int)}, and reports the steps of sorting sets and maps, also if it then fails. */
-    @SuppressWarnings({"unchecked", "IllegalCatch"}) // A constructor that others wrote may throw anything.
     public T decodeRequest(ByteString bytes, int version, LongConsumer work) throws MalformedStateException {
-        ValueReader reader = ValueReader.ofRequest(bytes, version);
+        return decodeRequest(bytes, version, work, UnaryOperator.identity());
+    }
+
+    /**
+     * As {@link #decodeRequest(ByteString, int, LongConsumer)}, and passes each {@link ClientId} and {@link ClientKey} through a
+     * function before any constructor gets it. The function must return a value of the same class.
+     */
+    @SuppressWarnings({"unchecked", "IllegalCatch"}) // A constructor that others wrote may throw anything.
+    public T decodeRequest(ByteString bytes, int version, LongConsumer work, UnaryOperator<Object> ids)
+            throws MalformedStateException {
+        ValueReader reader = ValueReader.ofRequest(bytes, version, ids);
         try {
             return (T) reader.whole(shape, bytes.size());
         } catch (IOException | RuntimeException e) {

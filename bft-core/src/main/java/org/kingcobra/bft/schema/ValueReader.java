@@ -22,10 +22,13 @@ import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.bytes.BoundedProtoParser;
 import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.schema.Shape.Case;
 import org.kingcobra.bft.schema.Shape.Converted;
@@ -59,6 +62,7 @@ final class ValueReader {
     private int depth;
     private boolean isRequest;
     private long sortingSteps;
+    private UnaryOperator<Object> ids = UnaryOperator.identity();
 
     /** The record that is being read, and its field, if the reader is within one. */
     private @Nullable Struct atStruct;
@@ -77,9 +81,10 @@ final class ValueReader {
         this.valuesLeft = valuesMax;
     }
 
-    static ValueReader ofRequest(ByteString bytes, int version) {
+    static ValueReader ofRequest(ByteString bytes, int version, UnaryOperator<Object> ids) {
         ValueReader reader = new ValueReader(bytes, version, /* skipsUnknown= */ false, RecordCodec.REQUEST_VALUES_MAX);
         reader.isRequest = true;
+        reader.ids = ids;
         return reader;
     }
 
@@ -387,7 +392,7 @@ final class ValueReader {
                     (!isRequest && converted.scalar() != Scalar.INT32)
                             || converted.toScalar().apply(value).equals(scalar),
                     "expected a value in its range and in its canonical form");
-            return value;
+            return value instanceof ClientId || value instanceof ClientKey ? ids.apply(value) : value;
         } else if (shape instanceof Enumeration enumeration) {
             int ordinal = int32();
             if (ordinal < 0

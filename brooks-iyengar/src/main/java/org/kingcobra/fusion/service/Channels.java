@@ -163,12 +163,6 @@ final class Channels {
     /** No two epochs of a group have the same number, so no two have the same digest, even after a deletion. */
     private Channel nextEpoch(String name, ChannelRules rules, Invocation call) {
         state.service.spend(FusionLimits.ruleSteps(rules.sensors().size()));
-        for (ChannelRules.Sensor sensor : rules.sensors()) {
-            if (!call.clientOf(sensor.key()).equals(sensor.key())) {
-                throw new RefusedException(
-                        FusionStatus.UNKNOWN_SENSOR, FusionReason.SENSOR_IS_A_LATER_KEY.with(sensor.name()));
-            }
-        }
         return Channel.of(new FusionConfig(name, ChannelNames.ownerFor(call), call.nextId(), rules));
     }
 }

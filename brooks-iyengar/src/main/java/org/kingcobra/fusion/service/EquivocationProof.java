@@ -28,7 +28,7 @@ public record EquivocationProof(SignedReading told, long orderedLo, long ordered
 
     /** Whether this key signed a reading for this group that differs from the ordered one. */
     public boolean isAgainst(ClientId key, Digest group, SignatureCheck signatures) {
-        return differs() && told.signer().equals(key) && told.isSigned(group, signatures);
+        return differs() && told.signer().asId().equals(key) && told.isSigned(group, signatures);
     }
 
     private boolean differs() {

@@ -16,7 +16,6 @@ enum FusionReason implements Reason {
             + " probability of at most 0.27 % in each measurement, whatever came before"),
     NO_SUCH_CHANNEL("no channel has this name: create it first, or use the full name SERVICE/NAME for a service's"
             + " channel. A service must write /NAME for a client's channel"),
-    SENSOR_IS_A_LATER_KEY("the rules name the sensor {0} by a later key: use its client id, which is its first key"),
     ALL_EXCLUDED("all sensors would be excluded: include another one first, or delete the channel"),
     HALF_WIDTH_RANGE("expected a half-width from {0} to {1}, got {2}"),
     ROUNDS_UNHEARD(

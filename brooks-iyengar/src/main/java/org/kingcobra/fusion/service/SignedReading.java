@@ -3,6 +3,7 @@ package org.kingcobra.fusion.service;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.SignatureCheck;
@@ -14,10 +15,11 @@ import org.kingcobra.bft.schema.RecordCodec;
  * {@link FusionRequests.ShowReading}.
  *
  * @param signer the key that has signed. Its client is the sensor, whose id {@code ClientRequests.ClientOf} returns
+ * @param receiver the receiver's id. The signature covers it, so the group refuses a later key here
  * @param rules the digest of the configuration under which it was read
  */
 public record SignedReading(
-        ClientId signer, ClientId receiver, String channel, Digest rules, Reading reading, ByteString signature) {
+        ClientKey signer, ClientId receiver, String channel, Digest rules, Reading reading, ByteString signature) {
     private static final RecordCodec<SignedReading> CODEC = RecordCodec.of(SignedReading.class);
 
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra reading to one receiver 1");
@@ -32,14 +34,14 @@ public record SignedReading(
      */
     public static SignedReading of(
             Identity sensor, Digest group, ClientId receiver, FusionConfig config, Reading reading) {
-        Digest signed = digest(group, sensor.id(), receiver, config.digest(), reading);
-        return new SignedReading(
-                sensor.id(), receiver, config.channel(), config.digest(), reading, sensor.sign(signed));
+        ClientKey signer = ClientKey.of(sensor.id());
+        Digest signed = digest(group, signer, receiver, config.digest(), reading);
+        return new SignedReading(signer, receiver, config.channel(), config.digest(), reading, sensor.sign(signed));
     }
 
     /** Whether the {@link #signer} signed this for the group with this id. Anybody can verify this offline. */
     public boolean isSigned(Digest group, SignatureCheck signatures) {
-        return signatures.verify(signer, digest(group, signer, receiver, rules, reading), signature);
+        return signatures.verify(signer.asId(), digest(group, signer, receiver, rules, reading), signature);
     }
 
     public ByteString encode() {
@@ -52,11 +54,11 @@ public record SignedReading(
     }
 
     /** The digest of the rules covers the channel's name. */
-    private static Digest digest(Digest group, ClientId signer, ClientId receiver, Digest rules, Reading reading) {
+    private static Digest digest(Digest group, ClientKey signer, ClientId receiver, Digest rules, Reading reading) {
         return Digest.hasher()
                 .addSized(DOMAIN)
                 .add(group)
-                .add(signer.key())
+                .add(signer.bytes())
                 .add(receiver.key())
                 .add(rules)
                 .add(reading.round())

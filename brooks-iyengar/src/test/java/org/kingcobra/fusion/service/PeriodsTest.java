@@ -29,6 +29,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -212,8 +213,8 @@ class PeriodsTest {
         Reading reading = rig.harness.client(sensor(4)).call(query);
         assertTrue(rig.execute(BRIDGE, query).is(FusionStatus.ROUND_STILL_OPEN));
         assertRefused(FusionStatus.NOT_THE_SENSORS_KEY, BRIDGE, value(4, "20"));
-        SignedReading guess =
-                new SignedReading(sensor(4).id(), BRIDGE.id(), ROOM, query.rules(), reading, ByteString.EMPTY);
+        SignedReading guess = new SignedReading(
+                ClientKey.of(sensor(4).id()), BRIDGE.id(), ROOM, query.rules(), reading, ByteString.EMPTY);
         assertTrue(rig.show(BRIDGE, guess).is(FusionStatus.SIGNATURE_DOES_NOT_VERIFY));
         pass(6);
         assertEquals(reading, rig.harness.client(BRIDGE).call(query));

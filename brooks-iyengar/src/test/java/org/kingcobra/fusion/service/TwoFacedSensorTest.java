@@ -102,12 +102,12 @@ class TwoFacedSensorTest {
         SensorAccused accused = rig.accused.get(0);
         assertEquals(AccusationKind.EQUIVOCATION, accused.kind());
         assertEquals(EvidenceClass.PROOF, accused.evidenceClass());
-        assertEquals(told.signer(), accused.sensor());
+        assertEquals(told.signer().asId(), accused.sensor());
         EquivocationProof proof = EquivocationProof.decode(accused.evidence()).orElseThrow();
         assertEquals(new EquivocationProof(told, FALSE_READINGS[0][0], FALSE_READINGS[0][1]), proof);
-        assertTrue(proof.isAgainst(told.signer(), ServiceHarness.groupId(), Ed25519.fastest()));
+        assertTrue(proof.isAgainst(told.signer().asId(), ServiceHarness.groupId(), Ed25519.fastest()));
         assertFalse(proof.isAgainst(OUTSIDER.id(), ServiceHarness.groupId(), Ed25519.fastest()));
-        assertFalse(proof.isAgainst(told.signer(), Digest.ZERO, Ed25519.fastest()));
+        assertFalse(proof.isAgainst(told.signer().asId(), Digest.ZERO, Ed25519.fastest()));
     }
 
     /** A restarted program may submit two readings to the group. The refused one has deceived no receiver. */

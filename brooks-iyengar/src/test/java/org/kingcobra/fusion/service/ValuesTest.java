@@ -90,7 +90,7 @@ class ValuesTest {
     }
 
     @Test
-    void anOwnerKeepsItsChannelUnderANewKeyAndRulesCannotNameALaterKey() {
+    void anOwnerKeepsItsChannelUnderANewKeyAndALaterKeyInRulesStandsForItsClient() {
         create(rules(3, 1, "0.5"));
         Identity next = rig.replaceKey(OWNER);
         rig.client(next).call(new ExcludeSensor(ROOM, "S1"));
@@ -100,7 +100,8 @@ class ValuesTest {
                 HalfWidth.parse("1"),
                 0,
                 ChannelRules.Sensor.numbered(List.of(next.id())));
-        assertTrue(rig.execute(next, new CreateChannel("other", byLaterKey)).is(FusionStatus.UNKNOWN_SENSOR));
+        FusionConfig created = rig.client(next).call(new CreateChannel("other", byLaterKey));
+        assertEquals(OWNER.id(), created.sensor(0).key());
     }
 
     @Test

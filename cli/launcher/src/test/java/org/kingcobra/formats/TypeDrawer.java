@@ -27,7 +27,7 @@ final class TypeDrawer {
     private static final ImmutableList<String> WITH_ZERO =
             words("Boolean Byte Short Character Integer Long Float Double String ByteString");
     private static final ImmutableList<String> WITHOUT_ZERO = words(
-            "Duration Instant LocalDate UUID BigDecimal BigInteger ClientId Digest "
+            "Duration Instant LocalDate UUID BigDecimal BigInteger ClientId ClientKey Digest "
                     + "LocalTime LocalDateTime OffsetTime OffsetDateTime Year YearMonth MonthDay ZoneOffset Period Currency "
                     + "com.google.protobuf.Type com.google.protobuf.DoubleValue com.google.protobuf.Duration com.google.protobuf.UInt32Value "
                     + "com.google.protobuf.DescriptorProtos.UninterpretedOption com.google.protobuf.DescriptorProtos.SourceCodeInfo");
@@ -38,6 +38,7 @@ final class TypeDrawer {
             import java.time.*;
             import java.util.*;
             import org.kingcobra.bft.model.ClientId;
+            import org.kingcobra.bft.model.ClientKey;
             import org.kingcobra.bft.model.Digest;
             import org.kingcobra.bft.schema.Namespace;
             import org.kingcobra.bft.schema.Renamed;

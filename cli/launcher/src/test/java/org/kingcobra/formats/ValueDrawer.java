@@ -38,6 +38,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 
 /** Draws values of a Java type by reflection, without the codec's help. Zeros, extremes and repeated values are common. */
@@ -82,6 +83,7 @@ final class ValueDrawer {
         scalars.put(BigDecimal.class, () -> BigDecimal.valueOf(number(), (byte) number()));
         scalars.put(BigInteger.class, () -> BigInteger.valueOf(number()).pow(1 + random.nextInt(3)));
         scalars.put(ClientId.class, () -> new ClientId(bytes(ClientId.BYTES)));
+        scalars.put(ClientKey.class, () -> new ClientKey(bytes(ClientId.BYTES)));
         scalars.put(Digest.class, () -> new Digest(bytes(Digest.BYTES)));
     }
 

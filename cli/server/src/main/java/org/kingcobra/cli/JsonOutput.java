@@ -26,6 +26,7 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -45,6 +46,7 @@ public final class JsonOutput {
             new Form<>(OptionalInt.class, value -> value.isPresent() ? value.getAsInt() : null),
             new Form<>(OptionalDouble.class, value -> value.isPresent() ? value.getAsDouble() : null),
             new Form<>(ClientId.class, ClientId::toHex),
+            new Form<>(ClientKey.class, ClientKey::toHex),
             new Form<>(Digest.class, Digest::toString),
             new Form<>(ByteString.class, bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray())),
             new Form<>(Instant.class, Instant::toString),

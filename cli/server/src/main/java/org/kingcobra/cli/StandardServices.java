@@ -122,14 +122,16 @@ public final class StandardServices {
     public static List<Mount> withClientRequests(List<Mount> mounts) {
         Mount declarations = Services.mount(ClientRequests.NAME, service -> {
             PermitPage none = new PermitPage(List.of(), Optional.empty());
-            service.command(ClientRequests.PermitClient.class, (permit, call) -> permit.key());
+            service.command(
+                    ClientRequests.PermitClient.class,
+                    (permit, call) -> permit.key().asId());
             service.action(ClientRequests.RevokeClient.class, (revoke, call) -> {});
             service.action(ClientRequests.ReplaceKey.class, (replace, call) -> {});
             service.action(ClientRequests.AssignRole.class, (assign, call) -> {});
             service.action(ClientRequests.SetAllowance.class, (set, call) -> {});
             service.query(ClientRequests.StorageOf.class, query -> List.of());
             service.command(ClientRequests.DropPermits.class, (drop, call) -> none);
-            service.query(ClientRequests.ClientOf.class, query -> query.key());
+            service.query(ClientRequests.ClientOf.class, query -> query.key().asId());
             service.query(ClientRequests.PermitOf.class, query -> Optional.empty());
             service.query(ClientRequests.ListPermits.class, query -> none);
             return service;

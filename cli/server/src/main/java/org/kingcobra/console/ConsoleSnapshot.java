@@ -11,6 +11,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.status.FaultRecord;
 import org.kingcobra.bft.status.GroupStatus;
@@ -117,8 +118,8 @@ public record ConsoleSnapshot(
     /** Gives a client the name of a later key, unless its id has a name. It takes one query for each name. */
     public static Map<ClientId, String> byClient(QuerySource source, Map<ClientId, String> names) {
         Map<ClientId, String> clients = new TreeMap<>();
-        names.forEach((key, name) ->
-                clients.computeIfAbsent(source.call(new ClientOf(key)), id -> names.getOrDefault(id, name)));
+        names.forEach((key, name) -> clients.computeIfAbsent(
+                source.call(new ClientOf(ClientKey.of(key))), id -> names.getOrDefault(id, name)));
         return clients;
     }
 

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.console.ConsolePage.Detail;
 import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
@@ -95,7 +96,7 @@ record SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
 
     private Stream<Html> keys(String text, boolean isTrusted) {
         return (text.matches("\\p{XDigit}{64}")
-                        ? Stream.of(client.call(new ClientOf(KeyNames.parse(text))))
+                        ? Stream.of(client.call(new ClientOf(ClientKey.of(KeyNames.parse(text)))))
                         : names.matching(text))
                 .filter(key -> names.isTrusted(key) == isTrusted)
                 .map(key -> hit("key", KeyNames.path(key), names.unlinked(key)));

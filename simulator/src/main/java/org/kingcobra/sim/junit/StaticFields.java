@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
 
 /** Decides whether a class can keep state in its static fields. In doubt it says yes, which only costs time. */
@@ -35,6 +36,7 @@ final class StaticFields {
             ByteString.class,
             MessageLite.class,
             ClientId.class,
+            ClientKey.class,
             Identity.class);
 
     private StaticFields() {}

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.service.SequenceRun.Result;
 import org.kingcobra.sim.service.SequenceStep.Reference;
@@ -107,7 +108,7 @@ final class GeneratedIds {
     }
 
     private static boolean canBeId(Object value) {
-        return !(value instanceof ClientId)
+        return !(value instanceof ClientId || value instanceof ClientKey)
                 && Stream.of(
                                 Long.class,
                                 Integer.class,

@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Shape.Container;
@@ -119,6 +120,8 @@ final class JavaLiterals {
             return "new " + name(Digest.class) + "(" + bytes(digest.bytes()) + ")";
         } else if (value instanceof ClientId client) {
             return client(client);
+        } else if (value instanceof ClientKey key) {
+            return name(ClientKey.class) + ".of(" + client(key.asId()) + ")";
         } else if (value instanceof Message message) {
             return name(RecordCodec.class) + ".of(" + name(value.getClass()) + ".class).readBack("
                     + bytes(message.toByteString()) + ")";

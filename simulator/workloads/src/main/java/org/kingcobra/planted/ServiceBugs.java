@@ -147,6 +147,14 @@ final class ServiceBugs {
                         "services see a client's current key as its id, so a retry runs again and the coins stay behind",
                         in("execution.BatchExecution", "env.state().parties.clientOf(", "env.state().parties.keyOf(")),
                 bug(
+                        "later-key-owns-nothing",
+                        "a handler gets a later key in place of its client's id, so that client's account seems empty",
+                        new Edit("org.kingcobra.bft.service.LaterKeys", "clients.getOrDefault(id, id)", "id")),
+                bug(
+                        "signed-request-is-translated",
+                        "a later key is translated in a request that holds a key, although a signature may cover it",
+                        new Edit("org.kingcobra.bft.service.LaterKeys", "holdsKey = true;", "")),
+                bug(
                         "recovery-forgets-new-keys",
                         "a recovered group knows only the first key of each client",
                         in("execution.governance.PermitTable", "clientsByKey.takeOver(old.clientsByKey);", "")),

@@ -193,7 +193,8 @@ public final class JsonDecoder {
                     PERIOD,
                     CURRENCY -> SafeText.json(input.readBytes());
             case BIG_DECIMAL, BIG_INTEGER -> SafeText.json(new BigDecimal(input.readString()).toString());
-            case BYTES, CLIENT_ID, DIGEST -> SafeText.json(HexFormat.of().formatHex(input.readByteArray()));
+            case BYTES, CLIENT_ID, CLIENT_KEY, DIGEST ->
+                SafeText.json(HexFormat.of().formatHex(input.readByteArray()));
         };
     }
 

@@ -302,7 +302,7 @@ public final class JsonEncoder {
                 out.writeStringNoTag(text);
             }
             case BYTES -> out.writeByteArrayNoTag(HexFormat.of().parseHex(text));
-            case CLIENT_ID -> out.writeBytesNoTag(key(names, text).key());
+            case CLIENT_ID, CLIENT_KEY -> out.writeBytesNoTag(key(names, text).key());
             case DIGEST -> out.writeBytesNoTag(new Digest(ByteString.fromHex(text)).bytes());
             case UUID -> out.writeStringNoTag(UUID.fromString(text).toString());
             case LOCAL_DATE -> out.writeStringNoTag(LocalDate.parse(text).toString());
@@ -370,7 +370,8 @@ public final class JsonEncoder {
             case CHARACTER -> "one character in quotes";
             case FLOAT, DOUBLE, BIG_DECIMAL -> "a number (" + type.name() + ")";
             case BYTES -> "pairs of hexadecimal digits";
-            case CLIENT_ID -> "a key of 64 hexadecimal digits or one of " + Iterables.limit(names.keySet(), 16);
+            case CLIENT_ID, CLIENT_KEY ->
+                "a key of 64 hexadecimal digits or one of " + Iterables.limit(names.keySet(), 16);
             case DIGEST -> "64 hexadecimal digits";
             case UUID -> "a UUID";
             case LOCAL_DATE -> "a date such as \"2030-12-31\"";

@@ -333,7 +333,8 @@ public final class OpenApi {
             case FLOAT, DOUBLE -> either("FloatingPoint", typed("number", "double"), NOT_FINITE);
             case STRING, CHARACTER -> TEXT;
             case BYTES, DIGEST -> ImmutableMap.of("type", "string", "contentEncoding", "base16");
-            case CLIENT_ID -> describedText("A key of 64 hexadecimal digits, or its name in the gateway's folder.");
+            case CLIENT_ID, CLIENT_KEY ->
+                describedText("A key of 64 hexadecimal digits, or its name in the gateway's folder.");
             case UUID -> typed("string", "uuid");
             case LOCAL_DATE -> typed("string", "date");
             case INSTANT, OFFSET_DATE_TIME -> typed("string", "date-time");

@@ -35,6 +35,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
@@ -195,7 +196,8 @@ class TypeScriptClientIT {
             Client acme = group.party("acme");
             assertEquals(
                     key,
-                    acme.call(new PermitClient(key, "acme", Permit.KeyRecovery.NONE, ByteString.fromHex(parts[1]))));
+                    acme.call(new PermitClient(
+                            ClientKey.of(key), "acme", Permit.KeyRecovery.NONE, ByteString.fromHex(parts[1]))));
             acme.call(new AssignRole(key, Permit.Role.RECOVERY_REGISTRAR));
             return "";
         } else if (report.startsWith("receipt ")) {

@@ -10,6 +10,8 @@ import org.kingcobra.bft.internal.bytes.ByteStrings;
 /**
  * Identifies a client, sensor or replica by its Ed25519 public key. Services use it for access control, and can store
  * it as the owner of data: a client keeps the id of its first key when that key is replaced.
+ * If a request names a client by a later key, its handler gets the client's id instead. A field that means one
+ * particular key is a {@link ClientKey}.
  * Ids are immutable and thread-safe, and sort by their unsigned bytes.
  *
  * @param key the raw public key, of {@link #BYTES} bytes

@@ -13,7 +13,8 @@ import org.apiguardian.api.API;
 @API(status = API.Status.STABLE)
 public interface Identity {
     /**
-     * Returns the id by which the group knows this signer.
+     * Returns this signer's public key, which is its client's id unless it has replaced another key. The group accepts it
+     * for that id in the fields of a request, but answers hold the id itself, which {@code Client.id()} returns.
      *
      * @return the public key that verifies this identity's signatures
      */

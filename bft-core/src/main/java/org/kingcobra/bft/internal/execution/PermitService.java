@@ -81,7 +81,7 @@ final class PermitService {
         // A handler acts for its caller, and could otherwise take that client.
         Definition direct = service.guardedBy(call -> requireRight(call.caller().isEmpty(), CoreReason.CLIENTS_ONLY));
         direct.action(ReplaceKey.class, this::replaceKey);
-        service.query(ClientOf.class, query -> state.parties.clientOf(query.key()));
+        service.query(ClientOf.class, (query, reader) -> reader.clientOf(query.key()));
         if (newest().authority().isPresent()) {
             direct.command(PermitClient.class, this::permit);
             direct.action(RevokeClient.class, this::revoke);
@@ -146,20 +146,21 @@ final class PermitService {
                 party.isEmpty() || newest().parties().containsValue(party),
                 CoreReason.NO_SUCH_PARTY.with(
                         String.join(", ", newest().parties().values())));
-        Permit old = recordOf(request.key());
+        ClientId key = request.key().asId();
+        Permit old = recordOf(key);
         // A thief can revoke a million clients, so their party reinstates them on their earlier consent.
         boolean isReinstated = isOf(party, old) && old.state() != State.PERMITTED;
         require(
                 isReinstated
                         || isSigned(
-                                request.key(),
+                                key,
                                 PermitClient.statement(call.groupId(), party, request.recovery()),
                                 request.consent()),
                 CoreReason.INVALID_CONSENT.with());
         require(
-                party.isEmpty() ? !state.parties.isPartyOrReplica(request.key()) : !isOfGroup(request.key()),
+                party.isEmpty() ? !state.parties.isPartyOrReplica(key) : !isOfGroup(key),
                 CoreReason.KEY_OF_THE_GROUP.with());
-        require(old.key().equals(request.key()), CoreReason.KEY_REPLACED.with());
+        require(old.key().equals(key), CoreReason.KEY_REPLACED.with());
         require(old.state() != State.BANNED || isAuthority, CoreReason.CLIENT_BANNED.with());
         require(!isReinstated || isAuthority || manages(call, old), CoreReason.CLIENT_REVOKED.with());
         // A revoked key may be stolen, so no other party can bring it back.
@@ -257,7 +258,7 @@ final class PermitService {
 
     private void replaceKey(ReplaceKey request, Invocation call) {
         Permit old = recordOf(request.client());
-        ClientId key = request.newKey();
+        ClientId key = request.newKey().asId();
         boolean isOwn = call.client().equals(old.client());
         require(!isOfGroup(old.key()), CoreReason.GOVERNING_KEY.with());
         if (isOwn) {

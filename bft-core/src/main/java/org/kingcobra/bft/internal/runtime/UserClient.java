@@ -21,6 +21,7 @@ import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.ClientCore;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
 
 /**
@@ -51,7 +52,7 @@ public class UserClient extends ForwardingClient implements Relay.Source {
     /** It asks each time, because an unused key can still become the key of another client. */
     @Override
     public ClientId id() {
-        return delegate.call(new ClientRequests.ClientOf(key()));
+        return delegate.call(new ClientRequests.ClientOf(ClientKey.of(key())));
     }
 
     @Override

@@ -49,6 +49,7 @@ import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.MalformedStateException;
@@ -81,6 +82,10 @@ class PermitServiceTest {
 
     PermitServiceTest() {
         call("acme", consent("ada", "acme"));
+    }
+
+    private static ClientKey key(String name) {
+        return ClientKey.of(id(name));
     }
 
     private static ClientId id(String name) {
@@ -131,7 +136,7 @@ class PermitServiceTest {
         assertEquals(1, RequestIds.call(group.client("third"), "first", new Count()));
         assertEquals(2, call("third", new Count()));
         for (String old : List.of("ada", "second")) {
-            assertEquals(id("ada"), call("bolt", new ClientOf(id(old))));
+            assertEquals(id("ada"), call("bolt", new ClientOf(key(old))));
             assertRefused(CoreReason.KEY_REPLACED, old, new Count());
             assertRefused(CoreReason.KEY_REPLACED, old, new Views(id("ada")));
             assertRefused(CoreReason.KEY_REPLACED, "bolt", consent(old, "bolt"));
@@ -173,7 +178,7 @@ class PermitServiceTest {
         assertRefused(
                 CoreReason.INVALID_KEY_PROOF,
                 "ben",
-                new ReplaceKey(id("ben"), id("next"), replacing("ada", "next").proof()));
+                new ReplaceKey(id("ben"), key("next"), replacing("ada", "next").proof()));
     }
 
     @Test
@@ -181,9 +186,9 @@ class PermitServiceTest {
         ByteString signed = PermitClient.signedBy(identity("ben"), groupId(), "acme", KeyRecovery.NONE)
                 .consent();
         assertRefused(
-                CoreReason.INVALID_CONSENT, "bolt", new PermitClient(id("ben"), "bolt", KeyRecovery.NONE, signed));
+                CoreReason.INVALID_CONSENT, "bolt", new PermitClient(key("ben"), "bolt", KeyRecovery.NONE, signed));
         assertRefused(
-                CoreReason.INVALID_CONSENT, "acme", new PermitClient(id("ben"), "acme", KeyRecovery.BY_PARTY, signed));
+                CoreReason.INVALID_CONSENT, "acme", new PermitClient(key("ben"), "acme", KeyRecovery.BY_PARTY, signed));
         assertRefused(CoreStatus.NOT_THE_AUTHORITY, "bolt", consent("ben", "acme"));
     }
 
@@ -238,7 +243,7 @@ class PermitServiceTest {
 
         assertRefused(CoreReason.CLIENT_REVOKED, "desk", consent("ben", "acme"));
         assertRefused(CoreReason.CLIENT_REVOKED, "helpline", consent("ada", "acme"));
-        call("helpline", new PermitClient(id("ben"), "acme", KeyRecovery.BY_PARTY, ByteString.EMPTY));
+        call("helpline", new PermitClient(key("ben"), "acme", KeyRecovery.BY_PARTY, ByteString.EMPTY));
         assertEquals(1, call("ben", new Count()));
     }
 

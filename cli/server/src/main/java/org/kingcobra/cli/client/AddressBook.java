@@ -2,7 +2,6 @@ package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Maps;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -24,11 +23,6 @@ record AddressBook(Map<String, ClientId> keys, UnaryOperator<ClientId> clientOf)
 
     ClientId key(String text) {
         return clientOf.apply(JsonEncoder.key(keys, text));
-    }
-
-    /** A view that translates a key only when its name is used. */
-    Map<String, ClientId> clients() {
-        return Maps.transformValues(keys, clientOf::apply);
     }
 
     String name(ClientId key) {

@@ -318,7 +318,7 @@ final class CallText {
     }
 
     private String equivocation(SignedReading told) {
-        return "Equivocation: the sensor's key " + names.name(told.signer()) + " signed ["
+        return "Equivocation: the sensor's key " + names.name(told.signer().asId()) + " signed ["
                 + told.reading().lo() + ", "
                 + told.reading().hi() + "] to " + names.name(told.receiver()) + " for round "
                 + told.reading().round()

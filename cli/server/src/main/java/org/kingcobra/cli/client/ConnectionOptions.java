@@ -20,6 +20,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.admin.ClientRequests.ClientOf;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
@@ -94,8 +95,8 @@ final class ConnectionOptions {
         ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(timeoutSeconds));
         try (Client client = decorator.apply(Clients.connect(config, identity, options))) {
             awaitGroup(client, onTimeout);
-            AddressBook names =
-                    new AddressBook(config.keys().names(), key -> Interpreter.value(client.submit(new ClientOf(key))));
+            AddressBook names = new AddressBook(
+                    config.keys().names(), key -> Interpreter.value(client.submit(new ClientOf(ClientKey.of(key)))));
             return work.run(new TextClient(client, identity, names, allowed));
         } catch (ClientNotPermittedException e) {
             if (signer == null) {

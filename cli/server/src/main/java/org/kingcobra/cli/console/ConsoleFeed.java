@@ -30,6 +30,7 @@ import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Proposal;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.status.GroupStatus;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.group.RequestText;
@@ -70,7 +71,9 @@ final class ConsoleFeed implements AutoCloseable {
         Supplier<ConsoleReader> reader = Suppliers.memoize(() -> new ConsoleReader(
                 client,
                 ConsoleSnapshot.byClient(client::call, names),
-                seeds.stream().map(key -> client.call(new ClientOf(key))).collect(Collectors.toSet())));
+                seeds.stream()
+                        .map(key -> client.call(new ClientOf(ClientKey.of(key))))
+                        .collect(Collectors.toSet())));
         state = new OnDemandValue<>(
                 () -> withParties(reader.get().read(clock.instant()), showsValues), STATE, clock, readers);
         status = new OnDemandValue<>(() -> readStatus(timeout), STATUS, clock, readers);

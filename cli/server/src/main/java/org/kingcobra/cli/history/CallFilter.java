@@ -121,7 +121,7 @@ final class CallFilter {
                 .filter(request ->
                         request.service() == NamedRequest.TAG && call.reply().isDone())
                 .flatMap(request -> NamedRequest.decode(request.payload(), ReplaceKey.class))
-                .map(ReplaceKey::newKey);
+                .map(replace -> replace.newKey().asId());
         return newKey.filter(key -> isWanted(key, state.requester(key), wanted)).isPresent() || isSender;
     }
 

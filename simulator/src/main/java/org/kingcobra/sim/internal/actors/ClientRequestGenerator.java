@@ -17,6 +17,7 @@ import org.kingcobra.bft.admin.ClientRequests.SetAllowance;
 import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.model.ModelPermits;
@@ -65,7 +66,7 @@ public record ClientRequestGenerator(
                         Optional.of(client).filter(any -> !onceIn(4)), random.pick(List.of(0L, 1_023L, 1L << 40)));
             default ->
                 random.pick(List.<Request<?>>of(
-                        new ClientOf(key.id()),
+                        new ClientOf(ClientKey.of(key.id())),
                         new PermitOf(client),
                         new ListPermits(Optional.of(client).filter(any -> onceIn(2)))));
         };

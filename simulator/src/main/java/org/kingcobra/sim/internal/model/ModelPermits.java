@@ -216,7 +216,7 @@ public final class ModelPermits {
         if (request instanceof PermitClient permit) {
             return encode(permit, permit(sender, permit, batch));
         } else if (request instanceof ClientOf query) {
-            return encode(query, clientOf(query.key()));
+            return encode(query, clientOf(query.key().asId()));
         } else if (request instanceof PermitOf query) {
             return encode(query, find(query.client()).filter(permit -> sees(sender, permit)));
         } else if (request instanceof ListPermits list) {
@@ -247,7 +247,7 @@ public final class ModelPermits {
     }
 
     private ClientId permit(ClientId sender, PermitClient request, long batch) {
-        ClientId key = request.key();
+        ClientId key = request.key().asId();
         String party = request.party();
         Permit old = recordOf(key);
         boolean isApproved = sender.equals(ClientId.AUTHORITY);
@@ -314,8 +314,9 @@ public final class ModelPermits {
 
     private void replace(ClientId sender, ReplaceKey request, long batch) {
         Permit old = recordOf(request.client());
-        ClientId key = request.newKey();
+        ClientId key = request.newKey().asId();
         boolean isOwn = sender.equals(old.key());
+        require(clientOf(request.client()).equals(request.client()), CoreRefusal.REPLACEMENT_FOR_A_LATER_KEY);
         require(!isOfGroup(old.key()), CoreRefusal.REPLACEMENT_OF_THE_GROUPS_KEY);
         require(isOwn || manages(sender, old), CoreRefusal.REPLACEMENT_OF_NO_REGISTRAR);
         require(old.state() != State.BANNED, CoreRefusal.CLIENT_IS_BANNED);
@@ -340,7 +341,8 @@ public final class ModelPermits {
         }
     }
 
-    private PermitPage page(ClientId sender, Optional<ClientId> after, Predicate<Permit> filter) {
+    private PermitPage page(ClientId sender, Optional<ClientId> named, Predicate<Permit> filter) {
+        Optional<ClientId> after = named.map(this::clientOf);
         List<Permit> found = of(governedBy(sender)).stream()
                 .filter(each -> after.isEmpty() || each.client().compareTo(after.get()) > 0)
                 .filter(filter)

@@ -16,10 +16,12 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
+import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.Court;
@@ -29,6 +31,7 @@ import org.kingcobra.court.CourtRules;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
@@ -151,14 +154,14 @@ final class Commerce {
         followParties();
         Identity trader = random.pick(traders);
         switch (random.below(44)) {
-            case 0 -> merchants.govern(new MintAmount(1L + random.below(300), anyKey()));
-            case 1, 2 -> merchants.send(trader, new Money.Pay(anyKey(), random.below(60)));
+            case 0 -> merchants.govern(new MintAmount(1L + random.below(300), oracle.keyOf(anyKey())));
+            case 1, 2 -> merchants.send(trader, new Money.Pay(oracle.keyOf(anyKey()), random.below(60)));
             case 3, 4 -> merchants.send(bystander, new Money.Pay(anyKey(), random.below(100)));
             case 5 -> replaceKey(trader);
             case 6 -> revokeForAWhile(trader);
             case 7 -> changeCourtRule();
             case 8 -> merchants.send(anyParty(), new Money.Pay(anyKey(), random.below(30)));
-            case 9 -> merchants.send(trader, new Money.Pay(unknownKey(trader), 1));
+            case 9 -> merchants.send(trader, new Money.Pay(unknownOrOwnKey(trader), 1));
             case 10, 11 -> readAccount(random.pick(List.of(trader, anyParty())), anyKey());
             default -> sales.step();
         }
@@ -185,7 +188,7 @@ final class Commerce {
         return random.pick(List.copyOf(firstPartyKeys.values()));
     }
 
-    private ClientId unknownKey(Identity payer) {
+    private ClientId unknownOrOwnKey(Identity payer) {
         Identity current = oracle.keyOf(payer);
         return (current.equals(payer) || random.below(2) == 0 ? testedGroup.newKey() : current).id();
     }
@@ -202,15 +205,31 @@ final class Commerce {
             Reply theft = testedGroup.call(old, RequestedOperation.of(new Money.Pay(shop.id(), 1)));
             InvariantViolationException.unless(
                     theft.is(CoreStatus.CLIENT_NOT_PERMITTED), CORRECT_REPLIES, "a replaced key gets %s", theft);
+            readAccount(client, client.id());
+            followPayments(next.id());
         }
     }
 
-    /** Only its holder and the holder's party see an account. */
+    /** No event has a later key as its subject, so a follower of that key must not be left waiting. */
+    private void followPayments(ClientId laterKey) {
+        String topic = NamedRequest.topic(Received.class, Received.subject(laterKey));
+        ReadEvents read = new ReadEvents(ReadEvents.Start.OLDEST, ReadEvents.Position.START, List.of(topic));
+        NamedRequest query = new NamedRequest(
+                ReadEvents.nameFor(Ledger.NAME),
+                RecordCodec.of(ReadEvents.class).encode(read));
+        Reply reply = testedGroup.state().read(NamedRequest.TAG, query.encode());
+        InvariantViolationException.unless(
+                reply.is(CoreStatus.MALFORMED_COMMAND), CORRECT_REPLIES, "a follower of a later key gets %s", reply);
+    }
+
+    /** Only its holder and the holder's party see an account, and the holder's current key names the same account. */
     private void readAccount(Identity reader, ClientId holder) {
         ClientId key = oracle.keyOf(reader).id();
         if (testedGroup.state().permits(key)) {
-            Reply reply =
-                    testedGroup.state().read(key, NamedRequest.TAG, NamedRequest.payloadOf(new HoldingsOf(holder)));
+            Reply reply = holdings(key, holder);
+            Reply byKey = holdings(key, oracle.keyOf(holder));
+            InvariantViolationException.unless(
+                    byKey.equals(reply), CORRECT_REPLIES, "the current key of %s names another account", holder);
             boolean may =
                     reader.id().equals(holder) || reader.equals(firstPartyKeys.get(oracle.balances.partyOf(holder)));
             InvariantViolationException.unless(
@@ -221,6 +240,10 @@ final class Commerce {
                     reply.statusName(),
                     holder);
         }
+    }
+
+    private Reply holdings(ClientId reader, ClientId holder) {
+        return testedGroup.state().read(reader, NamedRequest.TAG, NamedRequest.payloadOf(new HoldingsOf(holder)));
     }
 
     private void revokeForAWhile(Identity client) {

@@ -128,6 +128,16 @@ final class CommerceOracle {
         return keysByClient.getOrDefault(client.id(), client);
     }
 
+    /** The key that signs for a client now. In a request, it must mean the same as the client's id. */
+    ClientId keyOf(ClientId client) {
+        Identity key = keysByClient.get(client);
+        return key == null ? client : key.id();
+    }
+
+    private ClientId clientOf(ClientId key) {
+        return clientsByKey.getOrDefault(key, key);
+    }
+
     /** Notes a replacement before it is sent. */
     ReplaceKey announce(ReplaceKey request, Identity newKey) {
         newKeys.put(NamedRequest.payloadOf(request), () -> follow(request.client(), newKey));
@@ -162,7 +172,7 @@ final class CommerceOracle {
             return;
         }
         hasChanged = true;
-        ClientId client = isGoverned ? ClientId.AUTHORITY : clientsByKey.getOrDefault(sender, sender);
+        ClientId client = isGoverned ? ClientId.AUTHORITY : clientOf(sender);
         Reply expected = journal.atomically(() -> {
             if (!reply.isDone() && (!balances.parties.containsKey(client) || request instanceof Mint)) {
                 return reply;
@@ -186,9 +196,9 @@ final class CommerceOracle {
 
     private void applyPayment(ClientId client, Object request, BatchExecutor state) {
         if (request instanceof MintAmount mint) {
-            balances.mint(mint, state);
+            balances.mint(new MintAmount(mint.amount(), clientOf(mint.receiver())), state);
         } else if (request instanceof Money.Pay pay && balances.parties.containsKey(client)) {
-            balances.pay(client, pay, state);
+            balances.pay(client, new Money.Pay(clientOf(pay.to()), pay.amount()), state);
         } else if (request instanceof Join join) {
             balances.join(client, join);
         } else if (request instanceof ChangeSetting change && !change.name().equals("responseSeconds")) {

@@ -58,7 +58,7 @@ final class ModelContracts {
         Optional<Hop> spent = model.trails
                 .hopThatTook(spend)
                 .filter(hop -> hop.payment().kind() == Kind.SENT
-                        && hop.payment().from().equals(slip.signer())
+                        && hop.payment().from().equals(slip.signer().asId())
                         && model.accounts.isKept(hop.payment()));
         if (spent.isPresent()) {
             DoubleSpend evidence = new DoubleSpend(slip, spent.get());
@@ -67,21 +67,24 @@ final class ModelContracts {
                     !other.to().equals(step.client) || spent.get().change().isPresent(),
                     LedgerStatus.ALREADY_TRANSFERRED);
             step.accept();
-            expect("the flaw of the evidence", "", evidence.reasonAgainst(setup.group(), slip.signer()));
+            expect(
+                    "the flaw of the evidence",
+                    "",
+                    evidence.reasonAgainst(setup.group(), slip.signer().asId()));
             model.notices.add(Cashier.Overheard.of(new DoubleSpendAttempted(evidence)));
             return new Redeemed.DoubleSpent(evidence);
         }
         Optional<EscrowId> reservation = model.escrows.reservationOf(spend.coin());
         if (reservation.isPresent()) {
-            model.coins.requireHeld(slip.signer(), spend.coin(), step);
+            model.coins.requireHeld(slip.signer().asId(), spend.coin(), step);
         } else {
-            model.coins.requireFree(slip.signer(), List.of(spend.coin()), step);
+            model.coins.requireFree(slip.signer().asId(), List.of(spend.coin()), step);
         }
         model.coins.requireCurrent(spend, step);
         step.accept();
         reservation.ifPresent(model.escrows::close);
         return new Redeemed.Paid(model.coins
-                .transfer(Kind.SENT, slip.signer(), List.of(spend), step)
+                .transfer(Kind.SENT, slip.signer().asId(), List.of(spend), step)
                 .get(0));
     }
 

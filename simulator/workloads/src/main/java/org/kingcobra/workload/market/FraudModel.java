@@ -52,7 +52,7 @@ final class FraudModel {
         if (isPaid) {
             paid.put(coin, slip.receiver());
         } else if (!paid.getOrDefault(coin, slip.receiver()).equals(slip.receiver())) {
-            proven.add(new Proven(slip.signer(), coin));
+            proven.add(new Proven(slip.signer().asId(), coin));
         }
     }
 
@@ -83,7 +83,7 @@ final class FraudModel {
 
     /** There is nothing to compare if the channel's rules have changed, or it no longer keeps the round. */
     private void shown(SignedReading told, ClientId receiver, Reply reply) {
-        ClientId sensor = told.signer();
+        ClientId sensor = told.signer().asId();
         Optional<Reading> sent = Optional.ofNullable(
                 ordered.get(new RoundOf(sensor, told.rules(), told.reading().round())));
         boolean isComparable =

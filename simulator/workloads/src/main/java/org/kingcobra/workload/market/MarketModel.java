@@ -54,7 +54,7 @@ final class MarketModel implements Model {
     record Deal(ClientId payer, ClientId payee, Coin coin, long deadlineMicros) {
         boolean isReservationFor(PaymentSlip slip) {
             return payer.equals(payee)
-                    && payer.equals(slip.signer())
+                    && payer.equals(slip.signer().asId())
                     && coin.to(slip.receiver()).equals(slip.spend());
         }
     }

@@ -26,6 +26,10 @@ public enum CoreReason implements Reason {
     CONSTRUCTOR_FAILED("the constructor of {0} rejects its fields"),
     INVALID_FIELD_ORDER("check the numbers and the order of the fields of {0}"),
     INVALID_FIELD("check the field {0} of {1}"),
+    LATER_KEY("{0} is a later key of a client: use that client's id here, {1}"),
+    LATER_KEY_IN_SIGNED_REQUEST(
+            "{0} is a later key of a client, and a request that holds a key may be signed: use that client's id, {1},"
+                    + " and sign again"),
     INVALID_NAMED_REQUEST("expected a NamedRequest"),
     INVALID_PAGE_NUMBER("expected the number of a page"),
     UNNAMED_REQUEST("expected a named request, as Client.call sends it"),

@@ -15,6 +15,7 @@ import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Genesis;
 
 /** Decides which keys the group serves. It keeps the {@link ClientPolicy} as replicated state. */
@@ -72,6 +73,11 @@ public final class PermittedClients {
             @Override
             public boolean hasRoleOf(ClientId configured) {
                 return client.equals(all.roleHolder(configured));
+            }
+
+            @Override
+            public ClientId clientOf(ClientKey any) {
+                return all.parties.clientOf(any.asId());
             }
         }
         return new Reader(parties.clientOf(key), parties.partyOf(key), this);

@@ -5,6 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.kingcobra.bft.model.ClientId;
 
 /**
  * The query for one page of a service's retained events. A topic is the name of an event's type, with its subject.
@@ -17,6 +19,8 @@ import java.util.Optional;
 public record ReadEvents(Start start, Position after, List<String> topics, List<ByteString> hashes) {
     /** The most topics in one query. */
     public static final int TOPICS_MAX = 256;
+
+    private static final Pattern ID = Pattern.compile("(?<!\\p{XDigit})\\p{XDigit}{64}(?!\\p{XDigit})");
 
     /** The beginning of a page. */
     public enum Start {
@@ -94,6 +98,19 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
     public static String subjectOf(String topic) {
         int slash = topic.indexOf('/');
         return slash < 0 ? "" : topic.substring(slash + 1);
+    }
+
+    /** The clients that a topic's subject names: each run of exactly 64 hexadecimal digits. */
+    public static List<ClientId> idsIn(String topic) {
+        return ID.matcher(subjectOf(topic))
+                .results()
+                .map(id -> new ClientId(ByteString.fromHex(id.group())))
+                .toList();
+    }
+
+    /** A topic's subject without its type. It matches no event and no guard, so the group checks only the ids in it. */
+    public static String withoutType(String topic) {
+        return "/" + subjectOf(topic);
     }
 
     /** In place of a service's name, this stands for the one service that publishes a type. No service has such a name. */
