@@ -162,6 +162,8 @@ class ServiceDisputeTest {
 
         long number = shipper.client.call(new Complain("truck 9", later.id(), "Lost?", "", /* isSlow= */ true));
         assertEquals(carrier.key, court.openCase(number).matter().accused());
+        court.harness.client(later).call(new Concede(number));
+        court.pass(Duration.ofDays(1));
     }
 
     @Test

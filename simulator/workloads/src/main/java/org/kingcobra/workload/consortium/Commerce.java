@@ -206,7 +206,9 @@ final class Commerce {
             InvariantViolationException.unless(
                     theft.is(CoreStatus.CLIENT_NOT_PERMITTED), CORRECT_REPLIES, "a replaced key gets %s", theft);
             readAccount(client, client.id());
-            followPayments(next.id());
+            if (oracle.keyOf(client).equals(next)) {
+                followPayments(next.id());
+            }
         }
     }
 
