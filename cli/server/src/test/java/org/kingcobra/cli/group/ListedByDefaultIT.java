@@ -25,6 +25,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.admin.ClientRequests.ClientOf;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
@@ -103,7 +104,8 @@ class ListedByDefaultIT {
         assertHas(init("--open").err(), "fill the storage");
         try (LoopbackGroup group = StandardGroup.start(folder, 1, ReplicaOptions.DEFAULT)) {
             Identity stranger = Identities.generate();
-            assertEquals(stranger.id(), group.awaitReady().client(stranger).call(new ClientOf(stranger.id())));
+            assertEquals(
+                    stranger.id(), group.awaitReady().client(stranger).call(new ClientOf(ClientKey.of(stranger.id()))));
         }
     }
 
@@ -115,7 +117,8 @@ class ListedByDefaultIT {
         try (LoopbackGroup group = new LoopbackGroup(config).start(IdempotencyService.mount());
                 Client client = Clients.connect(
                         group.awaitReady().config, stranger, ClientOptions.DEFAULT.withTimeout(Duration.ofHours(1)))) {
-            assertThrows(ClientNotPermittedException.class, () -> client.call(new ClientOf(stranger.id())));
+            assertThrows(
+                    ClientNotPermittedException.class, () -> client.call(new ClientOf(ClientKey.of(stranger.id()))));
         }
     }
 
