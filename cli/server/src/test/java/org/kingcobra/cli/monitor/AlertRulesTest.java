@@ -193,6 +193,16 @@ class AlertRulesTest {
         assertFiring("warning", alerts);
     }
 
+    @Test
+    void anAlertNamesAPartyWhoseShareFillsUp() throws Exception {
+        for (int party = 0; party < 2; party++) {
+            String labels = "job=\"kingcobra\",instance=\"r0\",party=\"p" + party + "\"";
+            add("kingcobra_party_stored_bytes", labels, (69 + 2 * party) + "x10");
+            add("kingcobra_party_share_bytes", labels, "100x10");
+        }
+        assertFiring("warning", "ShareFillsUp:p1");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             lagging   | 0x10    | 70x10   | 0x10    | ''
