@@ -244,7 +244,9 @@ class BootstrapCommandsTest {
         Client client =
                 ServiceHarness.ofParties(PARTIES, 3, Services.mount(Shop::new)).client("a");
         SettingLines settings = new SettingLines(ChangeSetting.active(client), Set.of("arbiters"));
-        assertEquals("requestIdBytes=0\nrequestIdSeconds=86400\nshop.price=1", settings.list());
+        assertEquals(
+                "storageWeights=a:1,b:1,c:1,d:1\nrequestIdBytes=0\nrequestIdSeconds=86400\nshop.price=1",
+                settings.list());
         assertTrue(assertThrows(IllegalArgumentException.class, () -> settings.request("arbiters=1"))
                 .toString()
                 .contains("arbiters is fixed"));

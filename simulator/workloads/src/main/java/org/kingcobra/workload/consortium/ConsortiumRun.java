@@ -512,12 +512,12 @@ final class ConsortiumRun implements AutoCloseable {
         checks.check(group, business.keyOf(party));
     }
 
-    /** A client, its party or a registrar replaces that client's key. */
+    /** A customer, its party or a registrar replaces that customer's key. */
     private void replaceKey() throws IOException, InterruptedException, MalformedStateException {
         String party = random.pick(business.honestParties(group));
-        Identity oldKey = KeyReplacementChecks.newClient(group, business, party);
-        Identity registrar = KeyReplacementChecks.newClient(group, business, party);
+        Identity registrar = KeyReplacementChecks.newClient(group, business.keyOf(party), party);
         group.call(business.keyOf(party), new AssignRole(registrar.id(), Permit.Role.RECOVERY_REGISTRAR));
+        Identity oldKey = KeyReplacementChecks.newClient(group, registrar, party);
         Identity newKey = group.keys.identity("customer");
         KeyReplacementChecks checks = new KeyReplacementChecks(group, oldKey);
         checks.replace(group, random.pick(List.of(oldKey, business.keyOf(party), registrar)), newKey);

@@ -45,9 +45,9 @@ final class KeyReplacementChecks {
     }
 
     /** A new client of a party, which no other traffic names. */
-    static Identity newClient(GroupDriver group, PartyTraffic business, String party) {
+    static Identity newClient(GroupDriver group, Identity issuer, String party) {
         Identity key = group.keys.identity("customer");
-        group.call(business.keyOf(party), PermitClient.signedBy(key, group.id(), party, Permit.KeyRecovery.BY_PARTY));
+        group.call(issuer, PermitClient.signedBy(key, group.id(), party, Permit.KeyRecovery.BY_PARTY));
         return key;
     }
 
