@@ -107,7 +107,7 @@ class ArchitectureTest {
             determinism: bft state typed untyped
             service: admin bft determinism schema state store typed untyped
             time: bft schema service state
-            idempotency: bft schema service state store untyped
+            idempotency: bft schema service state store typed untyped
             events: bft schema typed untyped
             logging:
             message: membership wire

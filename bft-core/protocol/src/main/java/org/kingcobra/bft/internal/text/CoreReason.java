@@ -77,7 +77,7 @@ public enum CoreReason implements Reason {
     PLACES_OF_PARTY_TAKEN(
             "the party {0} has all {1} places of its share: it can revoke a client that holds some, and the"
                     + " parties together can change storageWeights with kingcobra govern set"),
-    INVALID_WEIGHTS("expected one weight for each party, as in {0}"),
+    INVALID_WEIGHTS("expected one weight from 1 to {0} for each party, as in {1}"),
     INVALID_ALLOWANCE("expected an allowance of at least {0} bytes, or 0 for the default"),
     TOO_MANY_CLIENTS_NAMED("expected at most {0} clients: ask for the others in a further query"),
     CLIENT_STORAGE_FULL("storage quota exceeded: this client would hold {0} bytes, with {1} left free"),

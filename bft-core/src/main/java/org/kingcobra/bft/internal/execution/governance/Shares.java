@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution.governance;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Splitter;
+import com.google.common.primitives.Longs;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import org.kingcobra.bft.internal.storage.state.StateSpace;
 import org.kingcobra.bft.internal.storage.state.StorageBudget;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.service.ChangeSetting;
 
 /**
  * The share of each party and the allowance of each client (docs/reference/shares.md). The parties' weights and their allowances for
@@ -142,7 +142,7 @@ public final class Shares {
         }
     }
 
-    /** The value of the setting {@value ChangeSetting#STORAGE_WEIGHTS}, such as {@code acme:3,bolt:1}. */
+    /** The value of the setting {@code storageWeights}, such as {@code acme:3,bolt:1}. */
     public String weights() {
         return present().stream()
                 .sorted()
@@ -163,16 +163,15 @@ public final class Shares {
         List<String> items = Splitter.on(',').splitToList(text);
         for (String item : items) {
             int colon = item.lastIndexOf(':');
-            if (colon > 0) {
-                parsed.put(
-                        item.substring(0, colon),
-                        ChangeSetting.wholeNumber(1, WEIGHT_MAX).apply(item.substring(colon + 1)));
+            Long weight = colon < 0 ? null : Longs.tryParse(item.substring(colon + 1));
+            if (weight != null && weight >= 1 && weight <= WEIGHT_MAX) {
+                parsed.put(item.substring(0, colon), weight);
             }
         }
         RefusedException.unless(
                 items.size() == present().size() && parsed.keySet().containsAll(present()),
                 CoreStatus.MALFORMED_COMMAND,
-                CoreReason.INVALID_WEIGHTS.with(weights()));
+                CoreReason.INVALID_WEIGHTS.with(WEIGHT_MAX, weights()));
         return parsed;
     }
 }
