@@ -92,17 +92,18 @@ class PartySharesIT {
     void aPartysKeysShareItsSubscriptions() {
         Identity honest = newClients("acme", 1).get(0);
         List<Intruder> open = new ArrayList<>();
-        List<Boolean> served = new ArrayList<>();
         for (Identity key : Iterables.concat(newClients("delta", 9), List.of(honest))) {
             open.forEach(Intruder::isServed); // A silent connection would be closed.
             Intruder client = connect(key);
             IntStream.range(0, 256)
                     .forEach(topic -> client.send(FrameKind.SUBSCRIBE, ByteString.copyFromUtf8("t" + topic)));
-            served.add(client.isServed());
+            assertTrue(client.isServed());
             open.add(client);
         }
 
-        assertEquals(List.of(true, true, true, true, true, true, true, true, false, true), served);
+        assertEquals(
+                List.of(false, true, true, true, true, true, true, true, true, true),
+                open.stream().map(Intruder::isServed).toList());
     }
 
     @Test

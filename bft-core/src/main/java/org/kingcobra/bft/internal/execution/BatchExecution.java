@@ -164,6 +164,7 @@ final class BatchExecution {
         workDone.add(new EnvelopeWork(
                 envelope.digest(),
                 account,
+                envelope.client(),
                 envelope.bytes().size(),
                 stepsBefore - share.ownLeft,
                 execution.hasProgressed(),

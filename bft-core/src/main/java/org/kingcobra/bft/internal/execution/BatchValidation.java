@@ -158,13 +158,20 @@ public final class BatchValidation implements Validation {
         BatchExecutor state = executor.get();
         boolean isThrottled =
                 !state.permits(valid.client()) || (state.isSuspended(valid.client()) && !isRoutine(valid));
-        return new Applicant(Optional.of(queueOf(valid)), "", isThrottled);
+        return new Applicant(Optional.of(senderOf(valid)), "", isThrottled);
     }
 
-    /** An account's withdrawals have a queue of their own. They cost little, so they overtake the envelopes that they withdraw. */
-    private ClientId queueOf(Envelope envelope) {
-        ClientId account = executor.get().turnOf(envelope.client());
-        return EnvelopeSigner.isWithdrawal(envelope) ? ClientId.keyless(Digest.of(account.key())) : account;
+    /** Withdrawals have queues of their own. They cost little, so they overtake the envelopes that they withdraw. */
+    private Sender senderOf(Envelope envelope) {
+        ClientId key = envelope.client();
+        ClientId account = executor.get().turnOf(key);
+        return EnvelopeSigner.isWithdrawal(envelope)
+                ? new Sender(withdrawalsOf(account), withdrawalsOf(key))
+                : new Sender(account, key);
+    }
+
+    private static ClientId withdrawalsOf(ClientId queue) {
+        return ClientId.keyless(Digest.of(queue.key()));
     }
 
     /** The group needs the clock readings and endorsements of a suspended party's replica without delay. */

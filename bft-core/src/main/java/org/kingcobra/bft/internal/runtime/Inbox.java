@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.runtime;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -12,14 +11,19 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.kingcobra.bft.internal.node.replica.PendingReads;
+import org.kingcobra.bft.internal.util.RoundRobinQueues;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 
 /**
  * The inputs of one replica's thread. Each peer has a queue of its own. So has each party, and all other
  * clients share one. An input is dropped if its queue is full: replicas repeat their messages, and clients get BUSY.
+ *
+ * <p>Within a queue of clients, the keys are served in turn. If that queue is full, the key with the most bytes loses its
+ * newest inputs.
  *
  * <p>A turn takes a bounded share of each queue, so a peer's message overtakes the backlog of every other sender.
  * Within a turn the order of arrival stays. So a proposal by digests still follows the requests that it names.
@@ -30,7 +34,7 @@ public final class Inbox {
         /** Its queue: a peer's replica id, {@link #CLIENTS}, {@link #OWN}, or a lower number for an account. */
         int from();
 
-        /** Runs after the earlier inputs of its queue. It is never dropped. */
+        /** Runs after the earlier inputs of its queue and key. It is never dropped. */
         record Task(int from, Runnable action) implements Input {}
 
         /** The link to another replica has opened. */
@@ -95,6 +99,9 @@ public final class Inbox {
     /** The queue of the replica itself, such as for a confirmation of its disk. A turn takes all of it. */
     public static final int OWN = -2;
 
+    /** Stands for the key of an input that no client's connection has brought. */
+    public static final ClientId UNNAMED = ClientId.keyless(Digest.ZERO);
+
     /** The inputs of one peer in a turn. The clients get no more while a peer has a backlog. */
     static final int PEER_SHARE = 64;
 
@@ -103,18 +110,13 @@ public final class Inbox {
 
     private record Arrival(long number, Input input) {}
 
-    private static final class SenderQueue {
-        final ArrayDeque<Arrival> waiting = new ArrayDeque<>();
-        long usedBytes;
-    }
-
     /** The memory of an input beside its bytes, rounded up. */
     private static final int OVERHEAD_BYTES = 128;
 
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition arrived = lock.newCondition();
-    private final TreeMap<Integer, SenderQueue> queues = new TreeMap<>();
+    private final TreeMap<Integer, RoundRobinQueues<ClientId, Arrival>> queues = new TreeMap<>();
     private long arrivals;
     private int size;
 
@@ -130,29 +132,47 @@ public final class Inbox {
         this.bytesMax = bytesMax;
     }
 
-    /** Returns false if the input's queue is full. */
-    boolean put(Input input) {
+    /** Returns the inputs that were dropped because the queue is full: this one, or some of a key with more bytes. */
+    List<Input> put(Input input, ClientId key) {
         lock.lock();
         try {
-            SenderQueue queue = queues.computeIfAbsent(input.from(), unused -> new SenderQueue());
+            RoundRobinQueues<ClientId, Arrival> queue = queues.computeIfAbsent(
+                    input.from(), unused -> new RoundRobinQueues<>(arrival -> memoryBytes(arrival.input())));
             long bytes = memoryBytes(input);
             boolean isOfClients = isOfClients(input.from());
-            if (queue.waiting.isEmpty()) {
+            List<Input> dropped = List.of();
+            if (queue.isEmpty()) {
                 busyClientQueues += isOfClients ? 1 : 0;
-            } else if (bytes > 0 && queue.usedBytes >= bytesMax / (isOfClients ? busyClientQueues : 1)) {
-                return false;
+            } else if (bytes > 0 && queue.length() >= bytesMax / (isOfClients ? busyClientQueues : 1)) {
+                ClientId longest = queue.longest();
+                if (queue.length(longest) <= queue.length(key) + bytes) {
+                    return List.of(input);
+                }
+                dropped = displace(queue, longest, bytes);
             }
-            queue.usedBytes += bytes;
-            queue.waiting.add(new Arrival(arrivals++, input));
+            queue.add(key, new Arrival(arrivals++, input));
             size++;
             if (isParked) {
                 isParked = false;
                 arrived.signal();
             }
-            return true;
+            return dropped;
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Frees at least this many bytes of a key that has more. Its tasks stay. */
+    private List<Input> displace(RoundRobinQueues<ClientId, Arrival> queue, ClientId key, long bytes) {
+        List<Input> dropped = new ArrayList<>();
+        long length = queue.length() - bytes;
+        while (queue.length() > length) {
+            dropped.add(queue.removeNewest(key, arrival -> memoryBytes(arrival.input()) > 0)
+                    .orElseThrow()
+                    .input());
+        }
+        size -= dropped.size();
+        return dropped;
     }
 
     static boolean isOfClients(int queue) {
@@ -205,18 +225,16 @@ public final class Inbox {
         int clientsShare = CLIENTS_SHARE;
         int sharers = Math.max(1, busyClientQueues);
         busyClientQueues = 0;
-        for (Map.Entry<Integer, SenderQueue> entry : queues.descendingMap().entrySet()) {
-            SenderQueue queue = entry.getValue();
+        for (var entry : queues.descendingMap().entrySet()) {
+            RoundRobinQueues<ClientId, Arrival> queue = entry.getValue();
             boolean isOfClients = isOfClients(entry.getKey());
             int share = isOfClients
                     ? Math.max(1, clientsShare / sharers)
                     : entry.getKey() == OWN ? Integer.MAX_VALUE : PEER_SHARE;
-            for (int taken = 0; taken < share && !queue.waiting.isEmpty(); taken++) {
-                Arrival next = queue.waiting.remove();
-                queue.usedBytes -= memoryBytes(next.input());
-                turn.add(next);
+            for (int taken = 0; taken < share && !queue.isEmpty(); taken++) {
+                turn.add(queue.removeOldest(queue.takeTurn()));
             }
-            if (!queue.waiting.isEmpty()) {
+            if (!queue.isEmpty()) {
                 busyClientQueues += isOfClients ? 1 : 0;
                 clientsShare = isOfClients ? clientsShare : PEER_SHARE;
             }

@@ -216,7 +216,8 @@ class FloodsTest {
 
     private static Digest add(RequestPool pool, Identity signer, ByteString envelope) {
         Digest digest = Digest.of(envelope);
-        assertEquals(List.of(), pool.add(new RequestPool.Request(envelope, digest, signer.id(), false), 0));
+        assertEquals(
+                List.of(), pool.add(new RequestPool.Request(envelope, digest, signer.id(), signer.id(), false), 0));
         return digest;
     }
 

@@ -411,17 +411,42 @@ class HostilePartyTest {
 
     @Test
     void aPartysFurtherHintsAtAnEventShareOneRate() {
-        ClientId eve = newClient("delta").id();
         ClientId clerk = newClient("acme").id();
-        List<ClientId> subscribers = new ArrayList<>(Collections.nCopies(20_000, eve));
+        List<ClientId> subscribers = new ArrayList<>();
+        IntStream.range(0, 16)
+                .forEach(key -> subscribers.addAll(
+                        Collections.nCopies(6_000 >> key / 2, newClient("delta").id())));
         subscribers.addAll(List.of(clerk, clerk));
         EventFanOut<ClientId> fanOut = new EventFanOut<>(key -> key);
         for (long nowMicros : List.of(0L, 1_000_000L)) {
             assertEquals(
                     11,
                     fanOut.receivers("topic", subscribers, executor, nowMicros).size() / 1_000);
-            assertEquals(List.of(eve, clerk, clerk), fanOut.receivers("topic", subscribers, executor, nowMicros));
+            assertEquals(
+                    List.of(subscribers.get(0), clerk, clerk),
+                    fanOut.receivers("topic", subscribers, executor, nowMicros));
         }
+    }
+
+    @Test
+    void aClientLeavesHintsForTheOthersOfItsParty() {
+        ClientId fellow = newClient("delta").id();
+        List<ClientId> subscribers =
+                new ArrayList<>(Collections.nCopies(20_000, newClient("delta").id()));
+        subscribers.addAll(Collections.nCopies(1_000, fellow));
+
+        List<ClientId> served = new EventFanOut<ClientId>(key -> key).receivers("topic", subscribers, executor, 0);
+
+        assertEquals(1_000, Collections.frequency(served, fellow));
+    }
+
+    @Test
+    void theClientsOfAPartyHaveQueuesOfTheirOwnInItsTurn() {
+        Validation.Sender one = applicant(newClient("delta")).sender().orElseThrow();
+        Validation.Sender other = applicant(newClient("delta")).sender().orElseThrow();
+
+        assertEquals(one.account(), other.account());
+        assertNotEquals(one.client(), other.client());
     }
 
     @Test

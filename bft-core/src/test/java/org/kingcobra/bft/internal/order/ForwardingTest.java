@@ -69,7 +69,7 @@ class ForwardingTest {
         TestReplica leader = new TestReplica(0, Incarnation.first(4), SETTINGS, new TestReplica.Trust() {
             @Override
             public Applicant admits(ByteString envelope, Digest digest) {
-                return new Applicant(Optional.of(ClientId.keyless(Digest.ZERO)), "", isThrottled);
+                return Applicant.of(ClientId.keyless(Digest.ZERO), isThrottled);
             }
         });
         assertEquals(
@@ -90,7 +90,7 @@ class ForwardingTest {
         TestReplica node = new TestReplica(2, Incarnation.first(4), SETTINGS, new TestReplica.Trust() {
             @Override
             public Applicant admits(ByteString envelope, Digest digest) {
-                return new Applicant(Optional.of(keys.get(envelope.byteAt(0) - '0')), "", /* isThrottled= */ true);
+                return Applicant.of(keys.get(envelope.byteAt(0) - '0'), /* isThrottled= */ true);
             }
         });
         ConfigurationChain chain = TestReplica.MEMBERSHIP.chain();
@@ -188,8 +188,8 @@ class ForwardingTest {
     @ValueSource(booleans = {false, true})
     void onlyAnExecutedOperationRestartsTheTimerOfAnUnfinishedEnvelope(boolean hasProgressed) {
         Batch batch = TestReplica.batch("1 long");
-        EnvelopeWork work = new EnvelopeWork(
-                batch.digests().get(0), new ClientId(Digest.ZERO.bytes()), 6, 1_000, hasProgressed, false);
+        ClientId key = new ClientId(Digest.ZERO.bytes());
+        EnvelopeWork work = new EnvelopeWork(batch.digests().get(0), key, key, 6, 1_000, hasProgressed, false);
         watch(follower.submit("1 long"));
         for (int now = 1; now <= TIMEOUT_MILLIS; now++) {
             advanceTo(now);

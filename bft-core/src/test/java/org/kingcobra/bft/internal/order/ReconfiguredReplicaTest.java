@@ -89,7 +89,7 @@ class ReconfiguredReplicaTest {
         TestReplica node = new TestReplica(1, Incarnation.first(4), TestReplica.SETTINGS, new TestReplica.Trust() {
             @Override
             public Applicant admits(ByteString envelope, Digest digest) {
-                return new Applicant(Optional.of(NEW.id()), "", isThrottled);
+                return Applicant.of(NEW.id(), isThrottled);
             }
         });
         Member standby = new Member(TestReplica.KEYS.get(1).id(), "", /* votes= */ false, /* isStandby= */ true, "");

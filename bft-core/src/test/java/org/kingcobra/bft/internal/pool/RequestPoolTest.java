@@ -15,6 +15,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -23,7 +24,7 @@ import org.kingcobra.bft.internal.pool.RequestPool.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
-/** The rules of admission and their bounds. The word before an envelope's first space names its key. */
+/** The rules of admission and their bounds. The word before an envelope's first space names its key, as {@code party/client} or alone. */
 class RequestPoolTest {
     private static final int WINDOW = 8;
     private static final int REPLICAS = 4;
@@ -31,11 +32,11 @@ class RequestPoolTest {
     private static Request request(String text) {
         ByteString envelope = ByteString.copyFromUtf8(text);
         String key = text.split(" ", 2)[0];
-        return new Request(
-                envelope,
-                Digest.of(envelope),
-                new ClientId(Digest.of(ByteString.copyFromUtf8(key)).bytes()),
-                key.equals("replica"));
+        return new Request(envelope, Digest.of(envelope), id(key.split("/", 2)[0]), id(key), key.equals("replica"));
+    }
+
+    private static ClientId id(String name) {
+        return new ClientId(Digest.of(ByteString.copyFromUtf8(name)).bytes());
     }
 
     private static List<String> texts(List<Request> requests) {
@@ -60,6 +61,7 @@ class RequestPoolTest {
         final ArrayDeque<List<Request>> unexecuted = new ArrayDeque<>();
         final List<String> finished = new ArrayList<>();
         final Map<ClientId, Long> spentSteps = new HashMap<>();
+        final Map<ClientId, Long> stepsByClient = new HashMap<>();
         long executed;
 
         Leader(int batchEnvelopesMax, ToLongFunction<String> steps) {
@@ -89,10 +91,12 @@ class RequestPoolTest {
                 long spent = Math.min(needed, allowed);
                 left -= spent;
                 spentSteps.merge(request.account(), spent, Long::sum);
+                stepsByClient.merge(request.client(), spent, Long::sum);
                 used.merge(request.account(), spent, Long::sum);
                 work.add(new EnvelopeWork(
                         request.digest(),
                         request.account(),
+                        request.client(),
                         request.envelope().size(),
                         spent,
                         spent == needed,
@@ -109,6 +113,122 @@ class RequestPoolTest {
         }
     }
 
+    private static void addMany(RequestPool pool, String key, int count) {
+        for (int i = 0; i < count; i++) {
+            add(pool, key + " " + i);
+        }
+    }
+
+    private static long costOf(String text) {
+        return text.contains("heavy") ? CLIENT_STEPS_MAX : 100;
+    }
+
+    @Test
+    void theClientsOfAPartyTakeTurnsWithinItsTurn() {
+        RequestPool pool = new RequestPool(64, 8, 1_024);
+        add(pool, "p/a 1", "p/a 2", "p/a 3", "p/b 1", "q/a 1", "q/a 2", "q/a 3", "q/a 4");
+        assertEquals(
+                List.of("p/a 1", "q/a 1", "p/b 1", "q/a 2", "p/a 2", "q/a 3", "p/a 3", "q/a 4"), texts(pool.take(1)));
+    }
+
+    @Test
+    void theLongestClientOfTheLongestPartyDropsItsNewestEnvelope() {
+        RequestPool pool = new RequestPool(8, 64, 1_024);
+        add(pool, "p/a 1", "p/a 2", "p/a 3", "p/b 1", "p/c 1", "q/a 1", "q/a 2", "q/a 3");
+        assertEquals(List.of("p/a 3", "p/a 2"), add(pool, "q/a 4", "p/d 1"));
+    }
+
+    @Test
+    void aCheapEnvelopeWaitsForOneBatchOfAnExpensiveClientOfItsPartyAndNoWorkIsWasted() {
+        Leader leader = new Leader(64, RequestPoolTest::costOf);
+        add(leader.pool, "p/light 0", "p/heavy first");
+        while (leader.finished.size() < 2) {
+            leader.executeOne();
+        }
+        leader.stepsByClient.clear();
+        addMany(leader.pool, "p/heavy", 50);
+        for (int i = 1; i <= 10; i++) {
+            leader.propose();
+            add(leader.pool, "p/light " + i);
+            leader.executeOne();
+            leader.executeOne();
+            assertEquals(1 + i, leader.finishedOf("p/light"));
+        }
+        assertEquals((leader.finishedOf("p/heavy") - 1) * CLIENT_STEPS_MAX, leader.stepsByClient.get(id("p/heavy")));
+    }
+
+    @Test
+    void anExpensiveClientDoesNotMakeTheNewClientsOfItsPartySeemExpensive() {
+        Leader leader = new Leader(64, RequestPoolTest::costOf);
+        List<String> first = new ArrayList<>(List.of("p/heavy 0"));
+        IntStream.range(0, 12).forEach(key -> first.add("p/" + key + " x"));
+        first.add("p/heavy 1");
+        for (String text : first) {
+            add(leader.pool, text);
+            leader.executeOne();
+        }
+        add(leader.pool, "p/a 1", "p/b 1", "p/c 1");
+        assertEquals(3, leader.pool.take(leader.executed + 1).size());
+    }
+
+    @Property(tries = 20)
+    void partiesGetEqualStepsAndSoDoTheClientsOfEach(
+            @ForAll @IntRange(min = 2, max = 4) int clients, @ForAll @IntRange(max = 127) int seed) {
+        Leader leader = new Leader(64, text -> CLIENT_STEPS_MAX >> ((seed >> (text.charAt(2) - 'a')) & 3));
+        addMany(leader.pool, "q/e", 1_200);
+        IntStream.range(0, clients).forEach(client -> addMany(leader.pool, "p/" + (char) ('a' + client), 600));
+        while (leader.executed < 120) {
+            leader.executeOne();
+        }
+        long slack = 2 * CLIENT_STEPS_MAX + 2 * BATCH_STEPS_MAX;
+        long ofParty = leader.spentSteps.getOrDefault(id("p"), 0L);
+        assertEquals(leader.spentSteps.getOrDefault(id("q"), 0L), ofParty, slack);
+        leader.stepsByClient.remove(id("q/e"));
+        assertEquals(clients, leader.stepsByClient.size());
+        leader.stepsByClient.values().forEach(steps -> assertEquals((double) ofParty / clients, steps, slack));
+    }
+
+    @Test
+    void anUnfinishedEnvelopePaysForEachTurnWithinItsParty() {
+        RequestPool pool = new RequestPool(64, 1, 1_024);
+        add(pool, "p/a 1", "p/a 2", "p/b 1", "p/b 2");
+        assertEquals(10, Collections.frequency(serveUnfinished(pool), "p/b 1"), 1);
+    }
+
+    @Property(tries = 30)
+    void newClientsWithoutEndStarveNoClientOfTheirPartyOrAnother(
+            @ForAll @IntRange(min = 1, max = 64) int batchEnvelopesMax, @ForAll boolean areCheap) {
+        Leader leader = new Leader(
+                batchEnvelopesMax, text -> areCheap && text.endsWith("x") ? CLIENT_STEPS_MAX / 64 : CLIENT_STEPS_MAX);
+        add(leader.pool, "p/victim 1", "p/victim 2", "q/victim 1", "q/victim 2");
+        for (int key = 0; leader.finishedOf("p/victim") + leader.finishedOf("q/victim") < 4; key += 2) {
+            add(leader.pool, "p/" + key + " x", "p/" + (key + 1) + " x");
+            leader.executeOne();
+            assertTrue(leader.executed < 2_000, "a victim starves");
+        }
+    }
+
+    /** Followers forward their oldest envelopes, which are those of the client with the longest backlog. */
+    @Test
+    void aClientThatIsServedThroughTheSlotsSpendsNoTurnOfItsParty() {
+        Leader leader = new Leader(64, text -> text.startsWith("p/light") ? 100 : CLIENT_STEPS_MAX);
+        addMany(leader.pool, "p/heavy", 200);
+        addMany(leader.pool, "q/busy", 200);
+        for (int next = 0; leader.finishedOf("p/light") == 0; ) {
+            for (int peer = 1; peer < REPLICAS; peer++) {
+                do {
+                    next++;
+                } while (leader.finished.contains("p/heavy " + next % 200));
+                leader.pool.forward(peer, request("p/heavy " + next % 200));
+            }
+            if (leader.executed == 60) {
+                add(leader.pool, "p/light 1");
+            }
+            leader.executeOne();
+            assertTrue(leader.executed < 60 + WINDOW + 2 * REPLICAS, "the light client starves");
+        }
+    }
+
     @Test
     void aWithdrawalDoesNotMakeTheCommandsOfItsKeySeemCheap() {
         Leader leader = new Leader(64, text -> CLIENT_STEPS_MAX);
@@ -116,7 +236,7 @@ class RequestPoolTest {
         leader.executeOne();
         Request withdrawal = request("withdrawals of a");
         leader.pool.add(withdrawal, 1);
-        EnvelopeWork work = new EnvelopeWork(withdrawal.digest(), request("a").account(), 16, 0, true, true);
+        EnvelopeWork work = new EnvelopeWork(withdrawal.digest(), id("a"), id("a"), 16, 0, true, true);
 
         leader.pool.executed(2, List.of(withdrawal.digest()), List.of(work), 2);
 
@@ -166,14 +286,20 @@ class RequestPoolTest {
     void anUnfinishedEnvelopePaysForEachTurnAlthoughOthersOfItsKeyWait() {
         RequestPool pool = new RequestPool(64, 1, 1_024);
         add(pool, "a 1", "a 2", "b 1", "b 2");
+        List<String> served = serveUnfinished(pool);
+        assertEquals(10, Collections.frequency(served, "b 1"), 1, served::toString);
+    }
+
+    private static List<String> serveUnfinished(RequestPool pool) {
         List<String> served = new ArrayList<>();
         for (long sequence = 1; sequence <= 20; sequence++) {
             Request next = pool.take(sequence).get(0);
             served.add(texts(List.of(next)).get(0));
-            EnvelopeWork part = new EnvelopeWork(next.digest(), next.account(), 3, CLIENT_STEPS_MAX, true, false);
+            EnvelopeWork part =
+                    new EnvelopeWork(next.digest(), next.account(), next.client(), 3, CLIENT_STEPS_MAX, true, false);
             pool.executed(sequence, List.of(next.digest()), List.of(part), sequence);
         }
-        assertEquals(10, Collections.frequency(served, "b 1"), 1, served::toString);
+        return served;
     }
 
     @Test
@@ -323,7 +449,7 @@ class RequestPoolTest {
         pool.executed(
                 1,
                 List.of(first.digest()),
-                List.of(new EnvelopeWork(first.digest(), first.account(), 3, 0, false, false)),
+                List.of(new EnvelopeWork(first.digest(), first.account(), first.client(), 3, 0, false, false)),
                 1);
         assertEquals(List.of(first), pool.take(2));
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.ImmutableMultiset;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -46,8 +47,13 @@ class InboxTest {
             .toList();
 
     private boolean put(int from, int bytes) {
-        return inbox.put(
+        return put(
+                inbox,
                 new Inbox.Input.Frame(from, Optional.empty(), Links.Topic.ORDER, ByteString.copyFrom(new byte[bytes])));
+    }
+
+    private static boolean put(Inbox into, Inbox.Input input) {
+        return into.put(input, Inbox.UNNAMED).isEmpty();
     }
 
     @ParameterizedTest
@@ -147,11 +153,11 @@ class InboxTest {
     void aPeersMessageOvertakesTheBacklogOfClientsAndOfAnotherPeer() throws InterruptedException {
         Inbox roomy = new Inbox(1 << 20);
         for (int i = 0; i < 1_000; i++) {
-            roomy.put(new Inbox.Input.Request(ByteString.EMPTY));
-            roomy.put(new Inbox.Input.Frame(3, Optional.empty(), Links.Topic.ORDER, ByteString.EMPTY));
+            put(roomy, new Inbox.Input.Request(ByteString.EMPTY));
+            put(roomy, new Inbox.Input.Frame(3, Optional.empty(), Links.Topic.ORDER, ByteString.EMPTY));
         }
-        roomy.put(new Inbox.Input.Frame(1, Optional.empty(), Links.Topic.ORDER, ByteString.EMPTY));
-        roomy.put(new Inbox.Input.Task(Inbox.OWN, () -> {}));
+        put(roomy, new Inbox.Input.Frame(1, Optional.empty(), Links.Topic.ORDER, ByteString.EMPTY));
+        put(roomy, new Inbox.Input.Task(Inbox.OWN, () -> {}));
         assertEquals(
                 ImmutableMultiset.builder()
                         .addCopies(Inbox.CLIENTS, Inbox.PEER_SHARE)
@@ -170,7 +176,7 @@ class InboxTest {
     @Test
     void aPartysBacklogNeitherRefusesNorDelaysAnother() throws InterruptedException {
         Inbox roomy = new Inbox(1 << 20);
-        IntPredicate send = queue -> roomy.put(new Inbox.Input.Request(queue, ByteString.EMPTY, Inbox.Sender.LOCAL));
+        IntPredicate send = queue -> put(roomy, new Inbox.Input.Request(queue, ByteString.EMPTY, Inbox.Sender.LOCAL));
 
         assertEquals(
                 8_192, IntStream.generate(() -> -3).limit(10_000).filter(send).count());
@@ -185,9 +191,30 @@ class InboxTest {
     }
 
     @Test
+    void aClientsBacklogNeitherRefusesNorDelaysAnotherOfItsParty() throws InterruptedException {
+        Inbox roomy = new Inbox(1 << 20);
+        Inbox.Input junk = new Inbox.Input.Request(-3, ByteString.EMPTY, Inbox.Sender.LOCAL);
+        Inbox.Input task = new Inbox.Input.Task(-3, () -> {});
+        Inbox.Input honest = new Inbox.Input.Request(-3, ByteString.copyFrom(new byte[100]), Inbox.Sender.LOCAL);
+        IntStream.range(0, 8_192).forEach(again -> roomy.put(junk, keys.get(0)));
+        assertEquals(List.of(junk), roomy.put(junk, keys.get(0)));
+        assertEquals(List.of(), roomy.put(task, keys.get(0)));
+
+        assertEquals(List.of(junk, junk), roomy.put(honest, keys.get(1)));
+
+        List<Inbox.Input> taken = new ArrayList<>(roomy.take(0));
+        assertTrue(taken.contains(honest));
+        while (!roomy.isEmpty()) {
+            taken.addAll(roomy.take(0));
+        }
+        assertEquals(8_192, taken.size());
+        assertEquals(task, taken.get(8_191));
+    }
+
+    @Test
     void withoutABacklogInputsKeepTheirOrderOfArrival() throws InterruptedException {
         put(2, 0);
-        inbox.put(new Inbox.Input.Request(ByteString.EMPTY));
+        put(inbox, new Inbox.Input.Request(ByteString.EMPTY));
         put(0, 0);
         put(2, 0);
         assertEquals(List.of(2, Inbox.CLIENTS, 0, 2), senders(inbox.take(0)));

@@ -135,9 +135,12 @@ public final class RequestAdmission {
     void onForward(int from, ByteString envelope) {
         if (state.require(state.validation.isWithinSize(envelope), Refusal.MALFORMED)) {
             Digest digest = Digest.of(envelope);
-            Validation.Applicant applicant = pool.findAnywhere(digest)
-                    .map(known -> Validation.Applicant.of(known.account()))
-                    .orElseGet(() -> state.validation.admits(envelope, digest));
+            Optional<Request> known = pool.findAnywhere(digest);
+            if (known.isPresent()) {
+                pool.forward(from, known.get());
+                return;
+            }
+            Validation.Applicant applicant = state.validation.admits(envelope, digest);
             if (state.require(applicant.account().isPresent(), Refusal.ENVELOPE_REFUSED)
                     && state.require(!applicant.isThrottled(), Refusal.OVER_LIMIT)) {
                 pool.forward(from, request(envelope, digest, applicant));
@@ -146,10 +149,9 @@ public final class RequestAdmission {
     }
 
     private Request request(ByteString envelope, Digest digest, Validation.Applicant applicant) {
-        return applicant
-                .account()
-                .map(account -> new Request(envelope, digest, account, state.membership.isOf(account)))
-                .orElseThrow();
+        Validation.Sender sender = applicant.sender().orElseThrow();
+        return new Request(
+                envelope, digest, sender.account(), sender.client(), state.membership.isOf(sender.account()));
     }
 
     /** The batch of these envelopes, if all of them are pending. */

@@ -53,20 +53,32 @@ public interface Validation {
     Batch proposable(Batch envelopes);
 
     /**
-     * The account of an envelope, or the reason for its refusal.
+     * The queue of an envelope, or the reason for its refusal.
      *
      * @param refusal empty for an envelope that is admitted
      * @param isThrottled whether its key has no permit, or is suspended. Few such envelopes are ordered, and none is forwarded
      */
-    record Applicant(Optional<ClientId> account, String refusal, boolean isThrottled) {
-        public static Applicant of(ClientId account) {
-            return new Applicant(Optional.of(account), "", /* isThrottled= */ false);
+    record Applicant(Optional<Sender> sender, String refusal, boolean isThrottled) {
+        /** An envelope of a key that is its own account. */
+        public static Applicant of(ClientId key) {
+            return of(key, /* isThrottled= */ false);
+        }
+
+        public static Applicant of(ClientId key, boolean isThrottled) {
+            return new Applicant(Optional.of(new Sender(key, key)), "", isThrottled);
         }
 
         public static Applicant refused(String reason) {
             return new Applicant(Optional.empty(), reason, /* isThrottled= */ false);
         }
+
+        public Optional<ClientId> account() {
+            return sender.map(Sender::account);
+        }
     }
+
+    /** The account in whose turn an envelope is served, and the client that it counts for within that turn. */
+    record Sender(ClientId account, ClientId client) {}
 
     /**
      * Returns the envelope's account if the envelope is well-formed, within limits and signed, and has an operation left

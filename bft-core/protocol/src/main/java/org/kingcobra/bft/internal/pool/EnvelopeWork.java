@@ -8,13 +8,21 @@ import org.kingcobra.bft.model.Digest;
  * The cost of executing one envelope (a signed client request) in one batch, as input for fair scheduling. Work is
  * counted in <i>steps</i>, each of which stands for about 20 ns of computation.
  *
+ * @param account the account in whose turn it is served
+ * @param client the key that has signed it
  * @param bytes the size of the envelope
  * @param steps the metered steps, including those of an operation that was rolled back
  * @param hasProgressed whether one of its operations was executed for the first time
  * @param isFinished false if the batch had no capacity for some operations, so that the envelope stays pending
  */
 public record EnvelopeWork(
-        Digest envelope, ClientId account, int bytes, long steps, boolean hasProgressed, boolean isFinished) {
+        Digest envelope,
+        ClientId account,
+        ClientId client,
+        int bytes,
+        long steps,
+        boolean hasProgressed,
+        boolean isFinished) {
     /** The share of one account in a batch, and so the limit of one command: about 40 ms. */
     public static final long CLIENT_STEPS_MAX = 1 << 21;
 

@@ -4,37 +4,54 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
  * Stores the validated client requests (envelopes) that wait to be ordered at one replica.
  *
- * <p>The leader builds its batches from the pool. It serves client accounts by fair queueing, and other replicas
- * round-robin. A follower uses its pool to detect a leader that ignores requests. It runs a timer only for the oldest
+ * <p>The leader builds its batches from the pool. It serves accounts and their clients by fair queueing, and other
+ * replicas round-robin. A follower uses its pool to detect a leader that ignores requests. It runs a timer only for the oldest
  * envelope, as in Castro and Liskov, TOCS 2002, section 4.5.
  *
  * <p>This class is not thread-safe. See rules 7 and 9 in {@code docs/explanation/protocol.md}.
  */
 public final class RequestPool {
-    /** A valid envelope with the account of its signer. Those that a replica has signed are dropped last. */
-    public record Request(ByteString envelope, Digest digest, ClientId account, boolean isReplica) {}
+    /**
+     * A valid envelope. Those that a replica has signed are dropped last.
+     *
+     * @param client its queue within the account. It equals the account for a key without a party
+     */
+    public record Request(ByteString envelope, Digest digest, ClientId account, ClientId client, boolean isReplica) {
+        private boolean isOfParty() {
+            return !client.equals(account);
+        }
+    }
 
     /** @param bytes the capacity that the envelope takes */
     record Pending(Request request, long arrival, long arrivedMicros, long bytes) {}
 
     /**
      * @param isFirst whether the envelope begins its batch, so that it is sure to be executed
-     * @param turn its virtual time in the fair queue
+     * @param isAccountsCost false if a party's client has had it forwarded. That client must not spend the turns of the others
      */
-    private record Proposed(long sequence, boolean isFirst, long costSteps, long turn) {}
+    private record Proposed(
+            Request request,
+            long sequence,
+            boolean isFirst,
+            long costSteps,
+            FairQueue.Turn turn,
+            boolean isAccountsCost) {}
 
     /** The pool's capacity for each envelope that it may hold. The total is at least four full batches. */
     public static final int ENVELOPE_BYTES = 4 << 10;
@@ -56,13 +73,16 @@ public final class RequestPool {
     /** The envelopes from clients, oldest first. */
     private final Map<Digest, Pending> pending = new LinkedHashMap<>();
 
-    private final FairQueue queue = new FairQueue(waiting -> costSteps(waiting.request()));
+    private final FairQueue queue = new FairQueue(this::costSteps);
     private final Map<Digest, Proposed> proposed = new LinkedHashMap<>();
 
     /** The envelope that each peer has forwarded last. It is outside the limits. */
     private final TreeMap<Integer, Request> slots = new TreeMap<>();
 
-    /** The steps for each KiB that the keys' envelopes have taken lately, the least recent key first. */
+    /**
+     * The steps for each KiB that the keys' envelopes have taken lately, the least recent key first. The entry of a party
+     * stands for its keys that have none, and only these change it.
+     */
     private final Map<ClientId, Long> stepsPerKiB = new LinkedHashMap<>();
 
     private long bytes;
@@ -146,19 +166,10 @@ public final class RequestPool {
             if (!fits(forwarded)) {
                 return batch;
             }
-            queue.charge(forwarded.account(), costSteps(forwarded));
+            queue.charge(forwarded, costSteps(forwarded), /* delaysAccount= */ !forwarded.isOfParty());
             proposeOutOfTurn(batch, forwarded, sequence);
         }
-        int positions = batchEnvelopesMax - queue.firstOfReplicas().size();
-        long batchBytes = batch.isEmpty() ? 0 : batch.get(0).envelope().size();
-        while (queue.size() > 0 && (batch.isEmpty() || batch.size() < positions)) {
-            Request next = queue.first().request();
-            if (!fits(next) || (batchBytes + next.envelope().size() > batchBytesMax && !batch.isEmpty())) {
-                break;
-            }
-            batchBytes += next.envelope().size();
-            propose(batch, next, sequence, queue.serve());
-        }
+        long batchBytes = fill(batch, sequence);
         for (Pending own : queue.firstOfReplicas()) {
             batchBytes += own.request().envelope().size();
             if (!batch.isEmpty() && batch.size() < batchEnvelopesMax && batchBytes <= batchBytesMax) {
@@ -167,6 +178,37 @@ public final class RequestPool {
         }
         lastPeer = batch.isEmpty() ? lastPeer : slot.map(Map.Entry::getKey).orElse(-1);
         return batch;
+    }
+
+    /**
+     * Adds the envelopes of the fair queue, and returns the batch's bytes. A party is skipped where its next envelope would
+     * exceed its share of the batch. Otherwise the executor would put off one client's command for that of another.
+     */
+    private long fill(List<Request> batch, long sequence) {
+        int positions = batchEnvelopesMax - queue.firstOfReplicas().size();
+        long batchBytes = batch.isEmpty() ? 0 : batch.get(0).envelope().size();
+        Map<ClientId, Long> stepsByParty = new LinkedHashMap<>();
+        batch.forEach(forwarded -> stepsByParty.put(forwarded.account(), costSteps(forwarded)));
+        Set<ClientId> skipped = new LinkedHashSet<>();
+        while (batch.isEmpty() || batch.size() < positions) {
+            Pending first = queue.first(skipped).orElse(null);
+            if (first == null) {
+                break;
+            }
+            Request next = first.request();
+            if (!fits(next) || (batchBytes + next.envelope().size() > batchBytesMax && !batch.isEmpty())) {
+                break;
+            }
+            long steps = costSteps(next);
+            long partysSteps = next.isOfParty() ? stepsByParty.merge(next.account(), steps, Long::sum) : steps;
+            if (partysSteps > Math.max(steps, EnvelopeWork.CLIENT_STEPS_MAX)) {
+                skipped.add(next.account());
+            } else {
+                batchBytes += next.envelope().size();
+                propose(batch, next, sequence, queue.serve(first), /* isAccountsCost= */ true);
+            }
+        }
+        return batchBytes;
     }
 
     /**
@@ -208,19 +250,23 @@ public final class RequestPool {
 
     private long costSteps(Request request) {
         long size = request.envelope().size();
-        long steps = stepsPerKiB.getOrDefault(request.account(), NEW_KEY_STEPS_PER_KIB) * size / 1_024;
+        Long own = stepsPerKiB.get(request.client());
+        long steps =
+                (own != null ? own : stepsPerKiB.getOrDefault(request.account(), NEW_KEY_STEPS_PER_KIB)) * size / 1_024;
         return ENVELOPE_STEPS + size / 2 + Math.min(steps, EnvelopeWork.CLIENT_STEPS_MAX);
     }
 
     private void proposeOutOfTurn(List<Request> batch, Request request, long sequence) {
         release(request.digest(), /* keepsTurn= */ true);
         Optional.ofNullable(pending.get(request.digest())).ifPresent(queue::remove);
-        propose(batch, request, sequence, queue.virtualTime());
+        propose(batch, request, sequence, queue.now(costSteps(request)), /* isAccountsCost= */ !request.isOfParty());
     }
 
-    private void propose(List<Request> batch, Request request, long sequence, long turn) {
+    private void propose(
+            List<Request> batch, Request request, long sequence, FairQueue.Turn turn, boolean isAccountsCost) {
         long costSteps = costSteps(request);
-        proposed.put(request.digest(), new Proposed(sequence, batch.isEmpty(), costSteps, turn));
+        proposed.put(
+                request.digest(), new Proposed(request, sequence, batch.isEmpty(), costSteps, turn, isAccountsCost));
         proposedSteps += costSteps;
         batch.add(request);
     }
@@ -244,7 +290,7 @@ public final class RequestPool {
             proposedSteps -= was.costSteps();
         }
         if (was != null && waiting != null && keepsTurn) {
-            queue.add(waiting, was.turn(), was.costSteps());
+            queue.add(waiting, was.turn());
         } else if (was != null && waiting != null) {
             queue.add(waiting);
         }
@@ -257,15 +303,15 @@ public final class RequestPool {
     public void executed(long sequence, List<Digest> batch, List<EnvelopeWork> work, long nowMicros) {
         Map<Digest, EnvelopeWork> unfinished = new LinkedHashMap<>();
         work.stream().filter(done -> !done.isFinished()).forEach(done -> unfinished.put(done.envelope(), done));
-        work.forEach(done -> expect(accountOf(done), done));
+        work.forEach(this::expect);
         batch.stream().filter(envelope -> !unfinished.containsKey(envelope)).forEach(done -> remove(done, nowMicros));
         for (EnvelopeWork done : work) {
             Proposed was = proposed.get(done.envelope());
             if (was != null && was.sequence() == sequence) {
-                long unpaidSteps = Math.max(0, done.steps() - was.costSteps());
+                long unpaidSteps = Math.max(0, done.steps() - was.turn().steps());
                 release(done.envelope(), /* keepsTurn= */ !done.hasProgressed());
-                queue.charge(done.account(), unpaidSteps);
-                queue.advance(unpaidSteps, proposed.size());
+                queue.charge(was.request(), unpaidSteps, was.isAccountsCost());
+                queue.advance(was.request().account(), unpaidSteps, proposed.size());
             }
             if (done.hasProgressed() && !done.isFinished()) {
                 emptySlots(done.envelope());
@@ -276,21 +322,27 @@ public final class RequestPool {
         releaseUpTo(sequence);
     }
 
-    /** A withdrawal has another account here than in the execution. It must not make its key's commands seem cheap. */
-    private ClientId accountOf(EnvelopeWork done) {
-        return findAnywhere(done.envelope()).map(Request::account).orElse(done.account());
+    /** A withdrawal has other queues here than in the execution. It must not make its key's commands seem cheap. */
+    private void expect(EnvelopeWork done) {
+        Optional<Request> request = findAnywhere(done.envelope());
+        ClientId account = request.map(Request::account).orElse(done.account());
+        ClientId client = request.map(Request::client).orElse(done.client());
+        Long ofAccount = stepsPerKiB.remove(account);
+        Long own = client.equals(account) ? null : stepsPerKiB.remove(client);
+        long expected = expectation(own != null ? own : ofAccount, done);
+        stepsPerKiB.put(account, own != null && ofAccount != null ? ofAccount : expected);
+        stepsPerKiB.put(client, expected);
+        while (stepsPerKiB.size() > KNOWN_KEYS_MAX) {
+            stepsPerKiB.remove(stepsPerKiB.keySet().iterator().next());
+        }
     }
 
     /** The expectation rises at once, and falls by half at most. An envelope without progress can only raise it. */
-    private void expect(ClientId account, EnvelopeWork done) {
-        Long known = stepsPerKiB.remove(account);
+    private static long expectation(@Nullable Long known, EnvelopeWork done) {
         long least = done.hasProgressed()
                 ? (known == null ? 0 : known / 2)
                 : (known == null ? NEW_KEY_STEPS_PER_KIB : known);
-        stepsPerKiB.put(account, Math.max(least, done.steps() * 1_024 / done.bytes()));
-        if (stepsPerKiB.size() > KNOWN_KEYS_MAX) {
-            stepsPerKiB.remove(stepsPerKiB.keySet().iterator().next());
-        }
+        return Math.max(least, done.steps() * 1_024 / done.bytes());
     }
 
     private void releaseUpTo(long sequence) {
@@ -369,7 +421,7 @@ public final class RequestPool {
         return pending.size();
     }
 
-    /** The number of a key's envelopes that are not proposed. */
+    /** The number of an account's envelopes that are not proposed. */
     public int waiting(ClientId account) {
         return queue.size(account);
     }

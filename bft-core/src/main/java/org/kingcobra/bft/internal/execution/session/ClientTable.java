@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +45,15 @@ import org.kingcobra.bft.model.MalformedStateException;
  *       floor.
  *   <li>Where the table or its memory is full, only the party that has the most of it loses anything. All keys without a party
  *       count as one.
+ *   <li>Within a party, a key with more than a 64th of the memory loses before any idle one. No key can fill the table.
  * </ul>
  */
 public final class ClientTable implements ReplicatedCollection {
     /** Stands for all clients without a session. Their operations below its floor have expired. */
     private static final ClientInstance ANYBODY =
             ClientInstance.sole(new ClientId(ByteString.copyFrom(new byte[ClientId.BYTES])));
+
+    private static final int LARGE_KEYS_MAX = 64;
 
     private static final Comparator<ClientSession> IDLE_FIRST = Comparator.comparingLong(ClientSession::lastActive);
 
@@ -80,6 +84,8 @@ public final class ClientTable implements ReplicatedCollection {
 
     /** The sessions of one party. */
     private static final class Holding {
+        final String party;
+
         /** The least recently used session comes first. Those of the initial replicas are left out. */
         final Set<ClientSession> sessions = new LinkedHashSet<>();
 
@@ -89,8 +95,15 @@ public final class ClientTable implements ReplicatedCollection {
         /** The sessions without results, likewise. */
         final TreeMap<Long, ClientSession> withoutResults = new TreeMap<>();
 
+        /** All keys of a party that are {@link ClientTable#isLarge large}, and some that were. */
+        final Set<ClientId> largeKeys = new TreeSet<>();
+
         long bytes;
         long resultBytes;
+
+        Holding(String party) {
+            this.party = party;
+        }
     }
 
     private final TreeMap<String, Holding> byParty = new TreeMap<>();
@@ -206,7 +219,7 @@ public final class ClientTable implements ReplicatedCollection {
     }
 
     private Holding holdingOf(ClientSession session) {
-        return byParty.computeIfAbsent(session.party(), unused -> new Holding());
+        return byParty.computeIfAbsent(session.party(), Holding::new);
     }
 
     private void add(ClientSession session) {
@@ -276,8 +289,9 @@ public final class ClientTable implements ReplicatedCollection {
         keepHistory(changedSession);
         List<ClientSession> ofKey = sessionsOf(changedSession.owner().client());
         while (sum(ofKey, ClientSession::bytes) > Limits.REMEMBERED_BYTES_PER_KEY) {
-            freeMemoryOf(ofKey);
+            freeMemoryOf(ofKey, Limits.REMEMBERED_BYTES_PER_KEY);
         }
+        noteIfLarge(changedSession);
         while (bytes > rules.rememberedBytesMax()) {
             freeMemory();
         }
@@ -290,6 +304,17 @@ public final class ClientTable implements ReplicatedCollection {
      */
     private void freeMemory() {
         Holding largest = Collections.max(byParty.values(), Comparator.comparingLong(holding -> holding.bytes));
+        largest.largeKeys.removeIf(key -> !isLarge(key, largest.party));
+        if (!largest.largeKeys.isEmpty()) {
+            ClientId key =
+                    Collections.max(largest.largeKeys, Comparator.comparingLong(each -> bytesOf(each, largest.party)));
+            freeMemoryOf(
+                    sessionsOf(key).stream()
+                            .filter(session -> session.party().equals(largest.party))
+                            .toList(),
+                    bytesOf(key, largest.party));
+            return;
+        }
         boolean dropsResults = largest.withoutResults.isEmpty()
                 || largest.resultBytes > Math.min(largest.bytes, rules.rememberedBytesMax()) / 2;
         shrink((dropsResults ? largest.withResults : largest.withoutResults)
@@ -297,9 +322,25 @@ public final class ClientTable implements ReplicatedCollection {
                 .getValue());
     }
 
-    /** The same rule within the sessions of one key. */
-    private void freeMemoryOf(List<ClientSession> ofKey) {
-        boolean dropsResults = sum(ofKey, ClientSession::resultBytes) > Limits.REMEMBERED_BYTES_PER_KEY / 2
+    private void noteIfLarge(ClientSession session) {
+        Holding holding = holdingOf(session);
+        if (isLarge(session.owner().client(), holding.party)
+                && holding.largeKeys.add(session.owner().client())) {
+            holding.largeKeys.removeIf(key -> !isLarge(key, holding.party));
+        }
+    }
+
+    private boolean isLarge(ClientId key, String party) {
+        return !party.isEmpty() && bytesOf(key, party) > rules.rememberedBytesMax() / LARGE_KEYS_MAX;
+    }
+
+    private long bytesOf(ClientId key, String party) {
+        return sum(sessionsOf(key), session -> session.party().equals(party) ? session.bytes() : 0);
+    }
+
+    /** The same rule within the sessions of one key, whose results keep half of this memory. */
+    private void freeMemoryOf(List<ClientSession> ofKey, long memoryBytes) {
+        boolean dropsResults = sum(ofKey, ClientSession::resultBytes) > memoryBytes / 2
                 || ofKey.stream().noneMatch(session -> session.bytes() > 0 && session.resultBytes() == 0);
         shrink(ofKey.stream()
                 .filter(session -> session.bytes() > 0 && (session.resultBytes() > 0) == dropsResults)
@@ -542,6 +583,7 @@ public final class ClientTable implements ReplicatedCollection {
             }
             add(restored);
             enter(restored);
+            noteIfLarge(restored);
             opened = Math.max(opened, restored.lastActive());
         }
         // This comes last, because the pages drop changed keys that have no entry.

@@ -1,8 +1,8 @@
 package org.kingcobra.bft.internal.node.replica;
 
+import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Multiset;
-import com.google.common.collect.TreeMultiset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -18,7 +18,8 @@ import org.kingcobra.bft.model.ClientId;
  *
  * <p>A command is charged once for an event, but one party (organization) could open thousands of subscriptions to it.
  * The first hint for each party is therefore exempt, and all further ones share about an eighth of the replica
- * thread's time. Hints beyond that rate are dropped, so their subscribers read later. This class is not thread-safe.
+ * thread's time. In each second, a key gets only as many of them as its party has left. Other hints are dropped, so
+ * their subscribers read later. This class is not thread-safe.
  *
  * @param <S> a subscriber
  */
@@ -27,7 +28,10 @@ public final class EventFanOut<S> {
     private static final int HINTS_PER_SECOND = 11_700;
 
     private final Function<S, ClientId> keyOf;
-    private final Multiset<ClientId> sent = TreeMultiset.create();
+
+    /** The further hints of this second, by account and by key. */
+    private final Multiset<ClientId> sent = LinkedHashMultiset.create();
+
     private long sinceMicros;
 
     public EventFanOut(Function<S, ClientId> keyOf) {
@@ -45,8 +49,10 @@ public final class EventFanOut<S> {
         Multimaps.asMap(Multimaps.index(
                         subscribers, each -> state.storage().accounts().of(keyOf.apply(each))))
                 .forEach((account, own) -> {
-                    for (int i = 0; i < own.size() && (i == 0 || charge(account)); i++) {
-                        if (mayRead.computeIfAbsent(keyOf.apply(own.get(i)), key -> state.mayRead(key, topic))) {
+                    for (int i = 0; i < own.size(); i++) {
+                        ClientId reader = keyOf.apply(own.get(i));
+                        if ((i == 0 || charge(account, reader))
+                                && mayRead.computeIfAbsent(reader, key -> state.mayRead(key, topic))) {
                             chosen.add(own.get(i));
                         }
                     }
@@ -55,7 +61,14 @@ public final class EventFanOut<S> {
     }
 
     /** Returns whether a further hint is allowed. A key without a party could make more keys, so it has no limit. */
-    private boolean charge(ClientId account) {
-        return !account.isKeyless() || sent.add(account, 1) < HINTS_PER_SECOND;
+    private boolean charge(ClientId account, ClientId key) {
+        if (!account.isKeyless()) {
+            return true;
+        } else if (sent.count(key) >= HINTS_PER_SECOND - sent.count(account)) {
+            return false;
+        }
+        sent.add(account);
+        sent.add(key);
+        return true;
     }
 }

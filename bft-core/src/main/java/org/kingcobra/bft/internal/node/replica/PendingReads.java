@@ -3,7 +3,6 @@ package org.kingcobra.bft.internal.node.replica;
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.model.Invariants.check;
 
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.node.replica.AnsweredReads.SentResult;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.util.RoundRobinQueues;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
@@ -37,7 +37,8 @@ import org.kingcobra.bft.status.ReplicaMetrics.RequestKind;
  *
  * <p>A single read can exceed the budget by far. For fairness, its work is recorded as a debt of the client's party
  * (organization) while other parties are active. With k active parties, each debt shrinks by 1/k of the elapsed time. A
- * party's reads wait while it owes more than one round. See rule 15 in {@code docs/explanation/protocol.md}.
+ * client's reads wait while it owes more than one round of that {@link PartyDebt}. A party's clients take turns, and the one
+ * with the most reads loses its oldest on overflow. See rule 15 in {@code docs/explanation/protocol.md}.
  */
 public final class PendingReads {
     static final int CLIENTS_MAX = 64;
@@ -47,6 +48,9 @@ public final class PendingReads {
      * between.
      */
     static final long ROUND_STEPS = 1 << 18;
+
+    /** With a larger debt, the reads of all clients of a party wait. It is about four of the most expensive reads. */
+    private static final long OVERDRAFT_STEPS = 4 * EnvelopeWork.CLIENT_STEPS_MAX;
 
     /** How soon a full link or a debt is checked again. */
     static final long LINK_POLL_MICROS = 2_000;
@@ -87,7 +91,7 @@ public final class PendingReads {
     }
 
     private static final class Debt {
-        long steps;
+        final PartyDebt steps = new PartyDebt();
         long activeMicros;
     }
 
@@ -109,7 +113,7 @@ public final class PendingReads {
     private final Supplier<Optional<ReadMark>> mark;
     private final long holdMicros;
     /** The account that was served longest ago comes first. */
-    private final Map<ClientId, ArrayDeque<Held>> byAccount = new LinkedHashMap<>();
+    private final Map<ClientId, RoundRobinQueues<ClientId, Held>> byAccount = new LinkedHashMap<>();
 
     private final Map<ReadId, Held> byId = new LinkedHashMap<>();
 
@@ -162,10 +166,10 @@ public final class PendingReads {
     }
 
     private void repay(long nowMicros) {
-        activeParties.values().removeIf(debt -> debt.steps == 0 && nowMicros > debt.activeMicros + holdMicros);
+        activeParties.values().removeIf(debt -> debt.steps.total() == 0 && nowMicros > debt.activeMicros + holdMicros);
         for (Debt debt : activeParties.values()) {
             long repaid = (nowMicros - settledMicros) * STEPS_PER_MICRO / activeParties.size();
-            debt.steps = activeParties.size() == 1 ? 0 : Math.max(0, debt.steps - repaid);
+            debt.steps.repay(activeParties.size() == 1 ? debt.steps.total() : repaid);
         }
         settledMicros = nowMicros;
     }
@@ -178,11 +182,12 @@ public final class PendingReads {
         ClientId account = executor.get().turnOf(read.request.client());
         long share = executor.get().storage().accounts().equalPart(account, CLIENTS_MAX * Limits.UNORDERED_READS_MAX);
         if (share > 0 || byAccount.size() < CLIENTS_MAX || byAccount.containsKey(account)) {
-            ArrayDeque<Held> held = byAccount.computeIfAbsent(account, unused -> new ArrayDeque<>());
-            held.add(read);
+            RoundRobinQueues<ClientId, Held> held =
+                    byAccount.computeIfAbsent(account, unused -> new RoundRobinQueues<>());
+            held.add(read.request.client(), read);
             byId.put(read.request.id(), read);
-            if (held.size() > Math.max(share, Limits.UNORDERED_READS_MAX)) {
-                decline(held.remove());
+            if (held.length() > Math.max(share, Limits.UNORDERED_READS_MAX)) {
+                decline(held.removeOldest(held.longest()));
             }
         } else {
             decline(read);
@@ -204,22 +209,40 @@ public final class PendingReads {
         mustPoll = false;
         for (int turns = byAccount.size(); turns > 0 && stepsLeft > 0; turns--) {
             ClientId account = byAccount.keySet().iterator().next();
-            ArrayDeque<Held> held = requireNonNull(byAccount.remove(account));
-            for (int left = held.size(); left > 0; left--) {
-                Held read = held.remove();
-                boolean hasExpired = nowMicros > read.untilMicros;
-                if (hasExpired && !hasState(read)) {
-                    decline(read);
-                } else if (hasExpired || tryAnswer(read)) {
-                    byId.remove(read.request.id());
-                } else {
-                    held.add(read);
-                }
+            RoundRobinQueues<ClientId, Held> held = requireNonNull(byAccount.remove(account));
+            boolean isOverdrawn = false;
+            for (int clients = held.owners(); clients > 0 && stepsLeft > 0 && !isOverdrawn; clients--) {
+                isOverdrawn = !serveNext(held, nowMicros);
             }
             if (!held.isEmpty()) {
                 byAccount.put(account, held);
             }
         }
+    }
+
+    /** Gives the next client of an account its turn. Returns false if the party is overdrawn, so that the client keeps it. */
+    private boolean serveNext(RoundRobinQueues<ClientId, Held> held, long nowMicros) {
+        if (isOverdrawn(held.peek().debt)) {
+            mustPoll = true;
+            return false;
+        }
+        ClientId client = held.takeTurn();
+        for (long left = held.length(client); left > 0; left--) {
+            Held read = held.removeOldest(client);
+            boolean hasExpired = nowMicros > read.untilMicros;
+            if (hasExpired && !hasState(read)) {
+                decline(read);
+            } else if (hasExpired || tryAnswer(read)) {
+                byId.remove(read.request.id());
+            } else {
+                held.add(client, read);
+            }
+        }
+        return true;
+    }
+
+    private static boolean isOverdrawn(Debt debt) {
+        return debt.steps.total() > OVERDRAFT_STEPS;
     }
 
     /** Whether reads wait for the next round. */
@@ -235,7 +258,9 @@ public final class PendingReads {
     private boolean tryAnswer(Held read) {
         if (stepsLeft <= 0 || !hasState(read)) {
             return false;
-        } else if (read.debt.steps > ROUND_STEPS || !read.request.hasRoom().getAsBoolean()) {
+        } else if (read.debt.steps.of(read.request.client()) > ROUND_STEPS
+                || isOverdrawn(read.debt)
+                || !read.request.hasRoom().getAsBoolean()) {
             mustPoll = true;
             return false;
         }
@@ -284,7 +309,7 @@ public final class PendingReads {
         state.meter().end(reply);
         long steps = (isPermitted ? state.readSteps() : 0) + reply.result().size() / BYTES_PER_STEP;
         stepsLeft -= steps;
-        debt.steps += steps;
+        debt.steps.charge(request.client(), steps);
         ReadResponse response = ReadResponse.of(at, ReadResults.encode(reply));
         sent.add(request.id().number(), new SentResult(request.id().reader(), at));
         state.threadTime().charge(request.client());

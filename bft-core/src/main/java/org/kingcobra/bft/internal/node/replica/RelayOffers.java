@@ -7,12 +7,15 @@ import com.google.protobuf.ByteString;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.util.RoundRobinQueues;
 import org.kingcobra.bft.internal.util.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.util.wire.LinkRelayReply.Verdict;
 import org.kingcobra.bft.model.ClientId;
@@ -35,7 +38,9 @@ public final class RelayOffers {
 
     private record Offer(ByteString digest, ClientInstance relay, ClientId account, ClientId signer) {}
 
-    private final SetMultimap<ClientId, Offer> byRelay = LinkedHashMultimap.create();
+    /** The offers of each account that has some, by the key of their relay. */
+    private final Map<ClientId, RoundRobinQueues<ClientId, Offer>> byAccount = new LinkedHashMap<>();
+
     private final SetMultimap<ByteString, Offer> byDigest = LinkedHashMultimap.create();
 
     /** Whether the next batch could execute the offered envelope. It checks no signature. */
@@ -52,26 +57,36 @@ public final class RelayOffers {
                 : Verdict.OPEN;
     }
 
-    /** Keeps an offer that was judged open. In a full table, an account above an equal share displaces its own offer. */
+    /**
+     * Keeps an offer that was judged open. In a full table, an account above an equal share displaces its own offer. That is
+     * the oldest of its relay with the most.
+     */
     public synchronized void add(ClientInstance relay, ClientId account, LinkRelayOffer open) {
         Offer offer = new Offer(open.getDigest(), relay, account, new ClientId(open.getClient()));
-        byRelay.put(account, offer);
-        byDigest.put(offer.digest(), offer);
-        int share = byRelay.size() > OFFERS_MAX ? OFFERS_MAX / byRelay.keySet().size() : OFFERS_MAX;
-        dropBeyond(
-                Ints.constrainToRange(share, 1, account.isKeyless() ? OFFERS_MAX : OFFERS_PER_KEY_MAX),
-                byRelay.get(account));
-        if (byRelay.size() > OFFERS_MAX) {
-            dropBeyond(0, Collections.max(byRelay.asMap().values(), Comparator.comparingInt(Collection::size)));
+        if (!byDigest.put(offer.digest(), offer)) {
+            return;
+        }
+        RoundRobinQueues<ClientId, Offer> own = byAccount.computeIfAbsent(account, unused -> new RoundRobinQueues<>());
+        own.add(relay.client(), offer);
+        int share = byDigest.size() > OFFERS_MAX ? OFFERS_MAX / byAccount.size() : OFFERS_MAX;
+        if (own.length() > Ints.constrainToRange(share, 1, account.isKeyless() ? OFFERS_MAX : OFFERS_PER_KEY_MAX)) {
+            dropOneOf(own);
+        } else if (byDigest.size() > OFFERS_MAX) {
+            dropOneOf(Collections.max(byAccount.values(), Comparator.comparingLong(RoundRobinQueues::length)));
         }
     }
 
-    private void dropBeyond(int most, Collection<Offer> oldestFirst) {
-        if (oldestFirst.size() > most) {
-            Offer oldest = oldestFirst.iterator().next();
-            byRelay.remove(oldest.account(), oldest);
-            byDigest.remove(oldest.digest(), oldest);
-        }
+    private void dropOneOf(RoundRobinQueues<ClientId, Offer> offers) {
+        Offer oldest = offers.itemsOf(offers.longest()).iterator().next();
+        byDigest.remove(oldest.digest(), oldest);
+        release(oldest);
+    }
+
+    private void release(Offer offer) {
+        byAccount.computeIfPresent(offer.account(), (unused, offers) -> {
+            offers.remove(offer.relay().client(), offer);
+            return offers.isEmpty() ? null : offers;
+        });
     }
 
     /** Whether the relay has an open offer for these bytes, and they name the key that was judged. */
@@ -96,7 +111,7 @@ public final class RelayOffers {
             return List.of();
         }
         Set<Offer> ended = byDigest.removeAll(answer.request());
-        ended.forEach(offer -> byRelay.remove(offer.account(), offer));
+        ended.forEach(this::release);
         return ended.stream().map(Offer::relay).distinct().toList();
     }
 }

@@ -15,6 +15,8 @@ import org.kingcobra.bft.model.Limits;
  * steps, which fills at an eighth of the thread's time. A key's connections read nothing while it is in debt, so no frame
  * is lost. Steps are counted from bytes and signature checks, so a busy machine pauses nobody.
  *
+ * <p>A party's clients share one bucket. Its debt pauses only the clients that have caused it ({@link PartyDebt}).
+ *
  * <p>A correct peer's frames grow with the batches that the group orders. So each executed batch refunds every peer what a
  * correct one spends on it. All methods are thread-safe.
  */
@@ -24,6 +26,9 @@ public final class SenderBudgets {
 
     /** The size of a bucket. It holds three windows of the largest batches. */
     static final long BURST_STEPS = 1 << 25;
+
+    /** With a larger debt, all clients of a party pause. The frames that one key can have in an inbox cost less. */
+    static final long OVERDRAFT_STEPS = 4 * BURST_STEPS;
 
     /** The pause after a malformed frame. */
     static final long MALFORMED_MICROS = 1_000_000;
@@ -58,7 +63,11 @@ public final class SenderBudgets {
         /** This replica's newest unanswered requests of a state transfer. */
         final Set<TransferMessage> awaited = new LinkedHashSet<>();
 
+        /** Who has caused the debt, if this is a party's bucket. */
+        final PartyDebt debt = new PartyDebt();
+
         void add(long more) {
+            debt.repay(Math.max(0, more));
             steps = Math.min(BURST_STEPS, steps + more);
         }
     }
@@ -88,6 +97,15 @@ public final class SenderBudgets {
     /** On a frame that was handled: charge its bytes, and the signatures that were verified for it. */
     public synchronized void charge(ClientId key, int bytes, long signatures, long nowMicros) {
         bucket(key, nowMicros).add(-steps(bytes, Math.min(signatures, SIGNATURES_MAX)));
+    }
+
+    /** As {@link #charge}, for a client. Its account is its party's, or else its key. */
+    public synchronized void chargeClient(ClientId account, ClientId key, int bytes, long signatures, long nowMicros) {
+        charge(account, bytes, signatures, nowMicros);
+        if (!account.equals(key)) {
+            Bucket bucket = bucket(account, nowMicros);
+            bucket.debt.charge(key, -bucket.steps - bucket.debt.total());
+        }
     }
 
     /** On a FORWARD that is not free: charge the envelope's signature and operations, beside the frame. */
@@ -164,5 +182,15 @@ public final class SenderBudgets {
         Bucket bucket = bucket(key, nowMicros);
         long malformedMicros = Math.max(nowMicros, bucket.pausedUntilMicros) - nowMicros;
         return Math.max(malformedMicros, -bucket.steps / STEPS_PER_MICRO);
+    }
+
+    /** As {@link #pauseMicros(ClientId, long)}, for a key of an account. The pause may end earlier, so ask again. */
+    public synchronized long pauseMicros(ClientId account, ClientId key, long nowMicros) {
+        long accountsMicros = pauseMicros(account, nowMicros);
+        if (accountsMicros == 0 || account.equals(key)) {
+            return accountsMicros;
+        }
+        PartyDebt debt = bucket(account, nowMicros).debt;
+        return Math.max(debt.of(key) * debt.debtors(), debt.total() - OVERDRAFT_STEPS) / STEPS_PER_MICRO;
     }
 }

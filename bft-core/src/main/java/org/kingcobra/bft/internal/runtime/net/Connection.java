@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Throwables;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
@@ -343,6 +345,9 @@ public final class Connection {
     }
 
     private void receive(Packet packet) throws InvalidProtocolBufferException {
+        if (isEstablished && link == null && deferred.isEmpty()) {
+            pauseIfDue(); // Otherwise a key in debt could send one more frame on each of thousands of connections.
+        }
         if (isEstablished && isMonitor() && ++frames > MONITOR_FRAMES + ageTicks) {
             transport.ban(key(), "it sent more frames than a monitor needs");
         } else if (isPaused && link == null) {
@@ -365,9 +370,9 @@ public final class Connection {
 
     /** Busy clients share one window, because keys and connections cost nothing. Each replica and each party has its own. */
     private void pauseIfDue() {
-        boolean isFull = windowBytes >= WINDOW_BYTES / (link == null ? 1 + transport.pausedClients.count(party) : 1);
+        boolean isFull = windowBytes * (link == null ? sharersOfWindow() : 1) >= WINDOW_BYTES;
         if (!isPaused && (isFull || pauseMicros() > 0)) {
-            transport.pausedClients.add(party, link == null ? 1 : 0);
+            pausedClients().add(key(), link == null ? 1 : 0);
             windowBytes = 0;
             isPaused = true;
             channel.config().setAutoRead(false);
@@ -375,8 +380,20 @@ public final class Connection {
         }
     }
 
+    /** The window is divided among the busy keys, and a key's part among its busy connections. */
+    private long sharersOfWindow() {
+        Multiset<ClientId> paused = pausedClients();
+        int own = paused.count(key());
+        return (paused.elementSet().size() + (own == 0 ? 1L : 0L)) * (1 + own);
+    }
+
+    /** The keys of the paused connections of its party. */
+    private Multiset<ClientId> pausedClients() {
+        return transport.pausedClients.computeIfAbsent(party, unused -> HashMultiset.create());
+    }
+
     private long pauseMicros() {
-        return isOpen() ? transport.handler.pauseMicros(account()) : 0;
+        return isOpen() ? transport.handler.pauseMicros(this) : 0;
     }
 
     private void resume() {
@@ -386,7 +403,7 @@ public final class Connection {
             return;
         }
         isPaused = false;
-        transport.pausedClients.remove(party, link == null ? 1 : 0);
+        pausedClients().remove(key(), link == null ? 1 : 0);
         while (!isPaused && !deferred.isEmpty()) {
             hold(-deferred.element().heldBytes());
             channel.pipeline().fireChannelRead(deferred.remove()); // The decoders pass on what is no buffer.

@@ -15,11 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
+import org.kingcobra.bft.internal.util.RoundRobinQueues;
 import org.kingcobra.bft.model.ClientId;
 
 /**
  * Decides which incoming connections a replica keeps. When a quota is full, the party or address with the most connections loses
- * one.
+ * one. Among its connections, the key with the most loses its oldest.
  */
 final class ConnectionQuotas {
     /** This many addresses can use their whole quota of handshakes at one time. */
@@ -76,12 +77,27 @@ final class ConnectionQuotas {
         Object holder = holderOf(connection);
         boolean isAdmitted =
                 (connection.party().isPresent() || clients.get(holder).size() < limits.clientsPerAddress())
-                        && (clients.size() < limits.clients() || takeFromLargest(clients, holder))
+                        && (clients.size() < limits.clients() || makeRoomFor(connection))
                         && clients.put(holder, connection);
         return isAdmitted
                 ? Optional.empty()
                 : Optional.of("too many client connections: the limit is " + limits.clients() + " in total, and "
                         + limits.clientsPerAddress() + " from one address");
+    }
+
+    /** A client takes a place of a larger holder. Failing that, it takes one of a key of its own holder that has more. */
+    private boolean makeRoomFor(Connection taker) {
+        Collection<Connection> own = clients.get(holderOf(taker));
+        Collection<Connection> largest = largest(clients);
+        boolean takesFromOther = largest.size() > own.size() + 1;
+        RoundRobinQueues<ClientId, Connection> byKey =
+                RoundRobinQueues.of(takesFromOther ? largest : own, Connection::key, each -> 1);
+        boolean isFair =
+                takesFromOther || (!byKey.isEmpty() && byKey.length(byKey.longest()) > byKey.length(taker.key()) + 1);
+        if (isFair) {
+            byKey.removeOldest(byKey.longest()).close("its key has the most connections of its party or address");
+        }
+        return isFair;
     }
 
     private static Object holderOf(Connection client) {
@@ -111,7 +127,7 @@ final class ConnectionQuotas {
         return stalled.isPresent();
     }
 
-    private static <H> boolean takeFromLargest(SetMultimap<H, Connection> all, H taker) {
+    private static boolean takeFromLargest(SetMultimap<InetAddress, Connection> all, InetAddress taker) {
         Collection<Connection> largest = largest(all);
         boolean isFair = largest.size() > all.get(taker).size() + 1;
         if (isFair) {

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.internal.util.RoundRobinQueues;
 
 /** Bounds the memory for the unsent and partly received frames of all connections of one event loop. */
 final class FrameMemory {
@@ -52,7 +53,8 @@ final class FrameMemory {
             Map<Object, List<Connection>> byPeer = (held(clients) > bytesMax / 2 ? clients : connections)
                     .stream().collect(Collectors.groupingBy(FrameMemory::holderOf));
             List<Connection> largest = Collections.max(byPeer.values(), Comparator.comparingLong(FrameMemory::held));
-            Collections.max(largest, Comparator.comparingLong(Connection::heldBytes))
+            var byKey = RoundRobinQueues.of(largest, FrameMemory::keyOf, Connection::heldBytes);
+            Collections.max(byKey.itemsOf(byKey.longest()), Comparator.comparingLong(Connection::heldBytes))
                     .close("it is too slow: its frames hold the most memory");
         }
     }
@@ -62,6 +64,11 @@ final class FrameMemory {
         return connection.link == null
                 ? connection.party().<Object>map(party -> party).orElse(connection)
                 : connection.link.key;
+    }
+
+    /** Within a party, the key that holds the most loses a connection. */
+    private static Object keyOf(Connection connection) {
+        return connection.party().isPresent() ? connection.key() : connection;
     }
 
     private static long held(Collection<Connection> some) {

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.runtime.net;
 
-import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
@@ -21,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ public final class Transport implements AutoCloseable {
     final TlsContexts tls;
     final TransportHandler handler;
     final LinkLog log;
-    final Multiset<Optional<ClientId>> pausedClients = HashMultiset.create();
+    final Map<Optional<ClientId>, Multiset<ClientId>> pausedClients = new HashMap<>();
     private final Settings settings;
     private final ConnectionQuotas quotas;
     private final Set<Connection> connections = new LinkedHashSet<>();

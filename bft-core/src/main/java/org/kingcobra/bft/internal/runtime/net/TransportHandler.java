@@ -59,8 +59,8 @@ public interface TransportHandler {
     /** Runs the task, on any thread, when the frames so far are handled. Until then one connection reads nothing. */
     void afterFrames(Connection connection, Runnable task);
 
-    /** How long the connections of this key are to read nothing; 0 if they may read. It is asked after each frame. */
-    default long pauseMicros(ClientId key) {
+    /** How long this connection is to read nothing; 0 if it may read. It is asked for each frame. */
+    default long pauseMicros(Connection connection) {
         return 0;
     }
 

@@ -73,7 +73,7 @@ public final class BackupProvider implements Backups.Provider {
                 (replica, request) -> replica < embedded.replicas().size()
                         ? embedded.replicas()
                                 .get(replica)
-                                .answerBackup(RunningReplica.AUTHORITY, Inbox.CLIENTS, request.build())
+                                .answerBackup(RunningReplica.AUTHORITY, Inbox.CLIENTS, Inbox.UNNAMED, request.build())
                         : CompletableFuture.completedFuture(BackupResponse.getDefaultInstance());
         return new BackupTaker(
                         embedded.replicas().get(0).record(group.configurations()),

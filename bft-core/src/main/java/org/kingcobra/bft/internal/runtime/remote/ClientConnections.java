@@ -1,8 +1,6 @@
 package org.kingcobra.bft.internal.runtime.remote;
 
-import com.google.common.collect.HashMultiset;
 import com.google.common.collect.MapMaker;
-import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
@@ -23,6 +21,7 @@ import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice;
 import org.kingcobra.bft.internal.node.replica.PendingReads;
+import org.kingcobra.bft.internal.node.replica.SubscriptionQuotas;
 import org.kingcobra.bft.internal.runtime.GroupAccess;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.Inbox;
@@ -45,16 +44,6 @@ import org.kingcobra.bft.status.ReplicaFault;
 
 /** The clients that are connected to one replica. It runs on the transport's event loop. */
 final class ClientConnections {
-    static final int TOPICS_MAX = 256;
-
-    /** Subscriptions of all clients together, beyond the first few of each. */
-    private static final int SUBSCRIPTIONS_MAX = 1 << 15;
-
-    /** Subscriptions of one account's instances together, beyond the first few of each. */
-    private static final int SUBSCRIPTIONS_PER_ACCOUNT_MAX = 1 << 11;
-
-    private static final int TOPICS_GUARANTEED = 8;
-
     /** A replaced key stays connected for this many checks, about one a second. It may still lack the answer to its replacement. */
     private static final int CHECKS_AFTER_REPLACEMENT = 10;
 
@@ -119,7 +108,17 @@ final class ClientConnections {
 
         @Override
         public void sentInVain(int bytes) {
-            replica.budgets().charge(connection.account(), bytes, 1, RunningReplica.nowMicros());
+            charge(bytes, 1);
+        }
+
+        void charge(int bytes, int signatures) {
+            replica.budgets()
+                    .chargeClient(
+                            connection.account(), connection.key(), bytes, signatures, RunningReplica.nowMicros());
+        }
+
+        void pass(Input input) {
+            replica.receive(input, connection.key());
         }
 
         @Override
@@ -169,7 +168,7 @@ final class ClientConnections {
     private final Supplier<ConfigurationChain> chain;
     private final Map<ClientInstance, ConnectedClient> connectedClients = new HashMap<>();
     private final Map<ClientId, ConnectedKey> keys = new HashMap<>();
-    private final Multiset<ClientId> subscriptions = HashMultiset.create();
+    private final SubscriptionQuotas subscriptions = new SubscriptionQuotas();
 
     /** The connections whose key had replaced another when they were admitted. Only these have surely learned their client's id. */
     private final Set<Connection> ofSuccessorKeys =
@@ -256,7 +255,7 @@ final class ClientConnections {
             }
             replica.replies().detach(instanceOf(connection), connected.sink);
             connected.topics.forEach(replica.replies()::unsubscribe);
-            subscriptions.remove(connected.account, connected.topics.size());
+            subscriptions.remove(connected.account, instanceOf(connection), connected.topics.size());
         }
     }
 
@@ -306,7 +305,7 @@ final class ClientConnections {
     /** A REQUEST holds an envelope of the connection's own key. So the policy and a ban reach the key that pays for them. */
     private void request(ConnectedClient connected, ByteString envelope) {
         if (EnvelopeCheck.names(envelope, connected.connection.key())) {
-            replica.receive(new Input.Request(queueOf(connected.connection), envelope, connected));
+            connected.pass(new Input.Request(queueOf(connected.connection), envelope, connected));
         } else {
             connected.ban("it sent a request that is no envelope of its own key");
         }
@@ -318,15 +317,15 @@ final class ClientConnections {
                 || offer.getOperation() < 1) {
             throw new InvalidProtocolBufferException("expected an offer with a digest, a key and an operation");
         }
-        replica.receive(new Input.Offer(queueOf(connected.connection), instanceOf(connected.connection), offer));
+        connected.pass(new Input.Offer(queueOf(connected.connection), instanceOf(connected.connection), offer));
     }
 
     /** A forgery bans the relay, which must have checked the signature. A batch may overtake an envelope, and end its offer. */
     private void relay(ConnectedClient connected, ByteString envelope) {
         if (replica.replies().expects(instanceOf(connected.connection), envelope)) {
-            replica.receive(new Input.Request(queueOf(connected.connection), envelope, connected));
+            connected.pass(new Input.Request(queueOf(connected.connection), envelope, connected));
         } else {
-            replica.budgets().charge(connected.connection.account(), envelope.size(), 0, RunningReplica.nowMicros());
+            connected.charge(envelope.size(), 0);
         }
     }
 
@@ -335,7 +334,7 @@ final class ClientConnections {
                 ? Optional.of(new RequestedOperation(
                         read.getService(), LinkCodec.atMost(read.getQuery(), Limits.UNORDERED_QUERY_BYTES_MAX)))
                 : Optional.empty();
-        replica.receive(new Input.Query(
+        connected.pass(new Input.Query(
                 queueOf(connected.connection),
                 new PendingReads.ReadRequest(
                         new PendingReads.ReadId(instanceOf(connected.connection), read.getNumber()),
@@ -350,15 +349,16 @@ final class ClientConnections {
         if (connected.topics.containsKey(topic)) {
             return;
         }
-        boolean hasRoom = (connected.account.isKeyless() || subscriptions.size() < SUBSCRIPTIONS_MAX)
-                && subscriptions.count(connected.account) < SUBSCRIPTIONS_PER_ACCOUNT_MAX;
-        if (connected.topics.size() >= (hasRoom ? TOPICS_MAX : TOPICS_GUARANTEED)) {
-            connected.connection.close("it subscribes to too many topics");
+        ClientInstance subscriber = instanceOf(connected.connection);
+        Optional<ClientInstance> loser = subscriptions.add(connected.account, subscriber);
+        loser.map(connectedClients::get)
+                .ifPresent(client -> List.copyOf(client.connections)
+                        .forEach(each -> each.close("it subscribes to too many topics")));
+        if (loser.equals(Optional.of(subscriber))) {
             return;
         }
         TopicSink sink = new TopicSink(connected, topic);
         connected.topics.put(topic, sink);
-        subscriptions.add(connected.account);
         replica.replies().subscribe(topic, sink);
         if (connected.topics.size() == 1) {
             checkPermissions(List.of(connected));
@@ -392,7 +392,7 @@ final class ClientConnections {
     private void unsubscribe(ConnectedClient connected, String topic) {
         TopicSink sink = connected.topics.remove(topic);
         if (sink != null) {
-            subscriptions.remove(connected.account);
+            subscriptions.remove(connected.account, instanceOf(connected.connection), 1);
             replica.replies().unsubscribe(topic, sink);
         }
     }

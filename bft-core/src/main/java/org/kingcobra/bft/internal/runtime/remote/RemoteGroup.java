@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.node.client.ClientEffect;
 import org.kingcobra.bft.internal.node.client.ReplicaNotice.EventHint;
+import org.kingcobra.bft.internal.node.replica.SubscriptionQuotas;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
 import org.kingcobra.bft.internal.runtime.ClientWorkers;
 import org.kingcobra.bft.internal.runtime.GroupClient;
@@ -275,9 +276,9 @@ abstract class RemoteGroup extends ClientRuntime {
                     "expected a topic of at most %s bytes",
                     Limits.TOPIC_BYTES_MAX);
             checkState(
-                    topics.size() < ClientConnections.TOPICS_MAX || topics.containsKey(topic),
+                    topics.size() < SubscriptionQuotas.TOPICS_MAX || topics.containsKey(topic),
                     "too many subscriptions: a client may have at most %s topics. Close a subscription",
-                    ClientConnections.TOPICS_MAX);
+                    SubscriptionQuotas.TOPICS_MAX);
             topics.computeIfAbsent(topic, unused -> new CopyOnWriteArraySet<>()).add(sink);
             broadcast(FrameKind.SUBSCRIBE, name);
         }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -296,8 +297,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     }
 
     @Override
-    public long pauseMicros(ClientId key) {
-        long micros = replica.budgets().pauseMicros(key, RunningReplica.nowMicros());
+    public long pauseMicros(Connection connection) {
+        ClientId key = connection.key();
+        long micros = replica.budgets().pauseMicros(connection.account(), key, RunningReplica.nowMicros());
         if (micros > 0 && configurations().newest().replicaIdOf(key) >= 0) {
             replica.peerLog().paused(configurations().newest().replicaIdOf(key));
         }
@@ -412,7 +414,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         } else if (owner.isCleared()) {
             int queue = clients.queueOf(connection);
             // Each party has a rate of its own, under the number of its queue.
-            var unused = replica.answerBackup(replicaId < 0 ? queue : replicaId, queue, request)
+            var unused = replica.answerBackup(replicaId < 0 ? queue : replicaId, queue, connection.key(), request)
                     .thenAccept(response ->
                             transport.execute(() -> connection.send(FrameKind.BACKUP, response.toByteString())));
             return;
@@ -461,6 +463,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                             .toByteString());
         } else if (!replica.afterInputs(
                 clients.queueOf(connection),
+                connection.key(),
                 node -> connection.send(FrameKind.REPORT, complete(report, node, asker)))) {
             connection.send(FrameKind.REPORT, report.build().toByteString());
         }
@@ -505,12 +508,17 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     public void afterFrames(Connection connection, Runnable task) {
-        afterFrames(connection.peer().orElseGet(() -> clients.queueOf(connection)), task);
+        OptionalInt peer = connection.peer();
+        if (peer.isPresent()) {
+            afterFrames(peer.getAsInt(), Inbox.UNNAMED, task);
+        } else {
+            afterFrames(clients.queueOf(connection), connection.key(), task);
+        }
     }
 
-    private void afterFrames(int queue, Runnable task) {
+    private void afterFrames(int queue, ClientId client, Runnable task) {
         Runnable rest = () -> afterReplies(() -> owner.afterBootFrames(task));
-        if (!replica.afterInputs(queue, node -> rest.run())) {
+        if (!replica.afterInputs(queue, client, node -> rest.run())) {
             rest.run();
         }
     }

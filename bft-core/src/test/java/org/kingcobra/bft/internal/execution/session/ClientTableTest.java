@@ -134,6 +134,36 @@ class ClientTableTest {
         assertEquals(sessions.root(), copy.root());
     }
 
+    @Test
+    void aClientThatFillsTheMemoryLosesItsOwnResultsBeforeAnIdleClientOfItsParty() throws MalformedStateException {
+        execute(sessions, "delta idle", 1, 1_000);
+        execute(sessions, "delta hostile", 1, 4_000);
+        execute(sessions, "delta hostile", 2, 4_000);
+        ClientTable copy = empty();
+        copy.restore(sessions.pages());
+        for (ClientTable table : List.of(sessions, copy)) {
+            execute(table, "alice", 1, 2_000);
+            for (int number = 3; number < 20; number++) {
+                execute(table, "delta hostile", number, 4_000);
+            }
+        }
+        assertEquals(
+                1_000,
+                sessions.recall(client("delta idle"), 1, 1).get(0).result().size());
+        assertEquals(sessions.root(), copy.root());
+    }
+
+    @Test
+    void theInstancesOfOneClientEvictNoOtherClientOfItsParty() {
+        ClientTable table = new ClientTable(List.of(), new ExecutionLimits(1, 1, 16, BYTES_MAX));
+        execute(table, "delta idle", 1, 10);
+        for (int instance = 1; instance < 100; instance++) {
+            table.close(table.open(new ClientInstance(client("delta hostile").client(), instance), "delta"));
+        }
+        assertEquals(
+                10, table.recall(client("delta idle"), 1, 1).get(0).result().size());
+    }
+
     private static ClientTable empty() {
         return new ClientTable(List.of(REPLICA.client()), new ExecutionLimits(1, 1, 3, BYTES_MAX));
     }

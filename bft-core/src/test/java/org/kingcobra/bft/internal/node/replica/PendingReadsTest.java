@@ -47,6 +47,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 class PendingReadsTest {
 
     private static final Map<Integer, ClientId> CLIENTS = new ConcurrentHashMap<>();
+    private static final List<String> PARTIES = List.of("acme", "bolt", "cedar", "delta");
     private static final long HOLD_MICROS = 1_000;
 
     private long readSteps;
@@ -248,30 +249,100 @@ class PendingReadsTest {
 
     record Count(long steps) implements Query<Long> {}
 
-    /** Each query of delta stands for 40 ms, and the test lasts a second. */
-    @ParameterizedTest
-    @CsvSource({"0, false, 25", "1, false, 13", "3, false, 7", "3, true, 7"})
-    void aPartysCostlyReadsTakeAnEqualPartOfTheTimeWhileOthersAreActive(
-            int others, boolean sendCommands, int expected) {
-        List<String> parties = List.of("acme", "bolt", "cedar", "delta");
-        ServiceHarness group = ServiceHarness.ofParties(parties, 3, Services.mount("costly", service -> {
+    private static ServiceHarness counters() {
+        return ServiceHarness.ofParties(PARTIES, 3, Services.mount("costly", service -> {
             service.query(Count.class, count -> {
                 service.spend(count.steps());
                 return 0L;
             });
             return service;
         }));
+    }
+
+    private static PendingReads readsOf(ServiceHarness group) {
+        BatchExecutor state = group.unwrap(BatchExecutor.class);
+        return new PendingReads(
+                () -> state, () -> Optional.of(new ReadMark(0, state.sequence(), state.sequence())), 500_000);
+    }
+
+    private static ClientId clientOfDelta(ServiceHarness group, int number) {
+        Identity key = ServiceHarness.identity("client " + number);
+        new GroupAuthority(group.client("delta")).permit(key);
+        return key.id();
+    }
+
+    @Test
+    void aFloodDisplacesNoReadOfAnotherClientOfItsParty() {
+        ServiceHarness group = counters();
+        PendingReads held = readsOf(group);
+        List.of(0, 1).forEach(client -> clientOfDelta(group, client));
+        for (int i = 0; i < 2_000; i++) {
+            held.add(request(i < 10 ? 0 : 1, i, group.sequence() + 1), 0);
+        }
+
+        group.advanceTo(1);
+        held.settle(0);
+
+        assertEquals(10, Collections.frequency(answered, 0));
+    }
+
+    /** Each costly query stands for 40 ms, and the test lasts four seconds. */
+    @ParameterizedTest
+    @CsvSource({"1, false, 100", "1, true, 50", "3, true, 52"})
+    void costlyReadsDoNotStopThoseOfAnotherClientOfTheirParty(int hostile, boolean hasRival, int expected) {
+        ServiceHarness group = counters();
+        PendingReads held = readsOf(group);
+        List<ClientId> keys = IntStream.rangeClosed(0, hostile)
+                .mapToObj(client -> clientOfDelta(group, client))
+                .toList();
+        for (int round = 1; round <= 100; round++) {
+            long now = round * 40_000L;
+            if (hasRival) {
+                held.add(count(group.client("acme").id(), 1), now);
+            }
+            for (int i = 0; i < 10; i++) {
+                keys.forEach(key -> held.add(count(key, key.equals(keys.get(0)) ? 0 : 2_000_000), now));
+            }
+            held.settle(now + 40_000);
+            assertTrue(Collections.frequency(answered, 0) >= 10 * (round - 1 - hostile), "in round " + round);
+        }
+        assertEquals(expected, Collections.frequency(answered, 2_000_000), 2);
+    }
+
+    @Test
+    void furtherKeysGetTheirPartyOnlyAnOverdraft() {
+        ServiceHarness group = counters();
+        PendingReads held = readsOf(group);
+        List<ClientId> keys = IntStream.range(0, 30)
+                .mapToObj(client -> clientOfDelta(group, client))
+                .toList();
+        ClientId rival = group.client("acme").id();
+        for (int round = 1; round <= 30; round++) {
+            long now = round * 40_000L;
+            held.add(count(rival, 1), now);
+            held.add(count(keys.get(round - 1), 2_000_000), now);
+            held.settle(now + 40_000);
+        }
+        assertEquals(15 + 4, Collections.frequency(answered, 2_000_000), 1);
+    }
+
+    /** Each query of delta stands for 40 ms, and the test lasts a second. */
+    @ParameterizedTest
+    @CsvSource({"0, false, 25", "1, false, 13", "3, false, 7", "3, true, 7"})
+    void aPartysCostlyReadsTakeAnEqualPartOfTheTimeWhileOthersAreActive(
+            int others, boolean sendCommands, int expected) {
+        ServiceHarness group = counters();
         PartyTimeMeter time = new PartyTimeMeter(new AtomicLong()::incrementAndGet);
         BatchExecutor state = group.unwrap(BatchExecutor.class).meteredBy(new RequestMeter(time, List.of()));
         assertTrue(time.totals(state).isEmpty());
         PendingReads held = new PendingReads(
                 () -> state, () -> Optional.of(new ReadMark(0, state.sequence(), state.sequence())), 500_000);
         List<ClientId> keys =
-                parties.stream().map(party -> group.client(party).id()).toList();
+                PARTIES.stream().map(party -> group.client(party).id()).toList();
         for (long now = 0; now < 1_000_000; now += 40_000) {
             for (ClientId key : keys.subList(0, others)) {
                 if (sendCommands) {
-                    held.onExecuted(List.of(new EnvelopeWork(Digest.ZERO, key, 1, 1, true, true)), now);
+                    held.onExecuted(List.of(new EnvelopeWork(Digest.ZERO, key, key, 1, 1, true, true)), now);
                 } else {
                     held.add(count(key, 0), now);
                 }

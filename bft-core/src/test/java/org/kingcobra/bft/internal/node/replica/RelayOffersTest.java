@@ -95,6 +95,23 @@ class RelayOffersTest {
     }
 
     @Test
+    void aRelayDisplacesNoOfferOfAnotherOfItsParty() {
+        ClientId party = ClientId.keyless(Digest.ZERO);
+        LinkRelayOffer.Builder offer =
+                LinkRelayOffer.newBuilder().setClient(CALLER.id().key());
+        offers.add(OTHER, party, offer.setDigest(Digest.of(ENVELOPE).bytes()).build());
+        for (int i = 0; i < 17_000; i++) {
+            offers.add(
+                    RELAY,
+                    party,
+                    offer.setDigest(Digest.hasher().add(i).digest().bytes()).build());
+        }
+
+        assertTrue(offers.expects(OTHER, ENVELOPE));
+        assertEquals(List.of(), answer(Digest.hasher().add(0).digest().bytes()));
+    }
+
+    @Test
     void theRelaysOfOnePartyDisplaceNoOfferOfAnother() {
         offer(OTHER, ENVELOPE, CALLER.id());
         for (int i = 0; i < 17_000; i++) {

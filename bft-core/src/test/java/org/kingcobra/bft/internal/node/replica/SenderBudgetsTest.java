@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.storage.transfer.TransferMessage;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /** In virtual time, a sender whose connection reads nothing while it is in debt. */
 class SenderBudgetsTest {
@@ -21,6 +22,7 @@ class SenderBudgetsTest {
             .map(name -> Identities.wellKnown(name).id())
             .toList();
     private static final ClientId PEER = PEERS.get(0);
+    private static final ClientId PARTY = ClientId.keyless(Digest.ZERO);
     private static final long SECOND_MICROS = 1_000_000;
 
     private final SenderBudgets budgets = new SenderBudgets();
@@ -34,6 +36,44 @@ class SenderBudgetsTest {
             nowMicros += Math.max(1, budgets.pauseMicros(PEER, nowMicros));
         }
         return frames;
+    }
+
+    private static ClientId client(int number) {
+        return new ClientId(Digest.hasher().add(number).digest().bytes());
+    }
+
+    private long pauseOf(int client) {
+        return budgets.pauseMicros(PARTY, client(client), nowMicros);
+    }
+
+    /** Each frame costs 0.4 million steps, so the party's rate pays for 15 in a second. */
+    @ParameterizedTest
+    @CsvSource({"1", "20"})
+    void theJunkOfSomeClientsPausesOnlyThemAndTheirPartyKeepsItsRate(int hostile) {
+        int frames = 0;
+        for (; nowMicros < 100 * SECOND_MICROS; nowMicros += 10_000) {
+            for (int client = 1; client <= hostile; client++) {
+                for (; pauseOf(client) == 0; frames++) {
+                    budgets.chargeClient(PARTY, client(client), 1 << 20, 1, nowMicros);
+                }
+            }
+            assertEquals(0, pauseOf(0));
+        }
+        assertEquals(1_600, frames, 40);
+
+        budgets.chargeClient(PARTY, client(0), 300, 1, nowMicros);
+        assertTrue(pauseOf(0) < 1_000 * (hostile + 1), "a retransmission pays only for itself");
+    }
+
+    @Test
+    void newKeysWithoutEndGetTheirPartyOnlyAnOverdraft() {
+        int frames = 0;
+        for (; nowMicros < 100 * SECOND_MICROS; nowMicros += 10_000) {
+            if (pauseOf(frames) == 0) {
+                budgets.chargeClient(PARTY, client(frames++), 1 << 20, 1, nowMicros);
+            }
+        }
+        assertEquals(1_930, frames, 10);
     }
 
     @ParameterizedTest

@@ -35,7 +35,6 @@ import org.kingcobra.bft.internal.util.wire.FrameKind;
 import org.kingcobra.bft.internal.util.wire.Lane;
 import org.kingcobra.bft.internal.util.wire.LinkHello;
 import org.kingcobra.bft.model.Address;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
@@ -125,7 +124,7 @@ class TransportIT {
         }
 
         @Override
-        public long pauseMicros(ClientId key) {
+        public long pauseMicros(Connection connection) {
             return isPausing ? pauses.incrementAndGet() : 0;
         }
 
