@@ -192,6 +192,10 @@ final class ServiceBugs {
                                 "partyOfSigner(key).map(this::accountOf).orElse(key)",
                                 "key")),
                 bug(
+                        "one-queue-for-a-party",
+                        "all clients of a party wait in one queue of the request pool",
+                        in("execution.BatchValidation", "new Sender(account, key)", "new Sender(account, account)")),
+                bug(
                         "suspended-party-keeps-its-own-key",
                         "a suspended party still calls services with its own key",
                         in("execution.BatchExecution", "CoreCommands.survivesSuspension(operation)", "isPermitted")),

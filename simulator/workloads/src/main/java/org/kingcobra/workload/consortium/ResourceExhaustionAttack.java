@@ -45,6 +45,7 @@ final class ResourceExhaustionAttack {
     static final int KEYS = 1_000;
 
     private static final int JUNK_BYTES = 4 << 10;
+    private static final int BACKLOG = 48;
 
     private final GroupDriver group;
     private final PartyTraffic business;
@@ -90,6 +91,42 @@ final class ResourceExhaustionAttack {
         suspendDuringFlood();
         serveClerksBehind(List.of());
         checkNothingIsLost();
+        serveFellowBehind(crowd.get(KEYS - 2), crowd.get(KEYS - 3));
+    }
+
+    /** One customer has a backlog of costly commands, and of reads that must wait. Another of its party still has its turn. */
+    private void serveFellowBehind(Identity hostile, Identity fellow) {
+        group.awaitRest();
+        long before = group.oracle.reference().sequence();
+        Optional<RequestedOperation> query =
+                Optional.of(RequestedOperation.of(new ScarceResourceService.HoldingsOf(attacker)));
+        List<ReadResponse> answers = new ArrayList<>();
+        group.voterOf(clerks.keySet().iterator().next()).input((node, now) -> {
+            node.read(new PendingReads.ReadRequest(readId(fellow, Long.MAX_VALUE), before + 1, query, answers::add), now);
+            for (int i = 0; i < 2 * KEYS; i++) {
+                node.read(new PendingReads.ReadRequest(readId(hostile, i), before + 1, query, answer -> {}), now);
+            }
+        });
+        List<RequestedOperation> costly =
+                List.of(RequestedOperation.of(new FactoringApi.Compute(EnvelopeWork.CLIENT_STEPS_MAX / 4, 0)));
+        long first = group.oracle.reference().firstFreeOperation(hostile.id());
+        List<Envelope> envelopes = new ArrayList<>();
+        IntStream.range(0, BACKLOG).forEach(i -> envelopes.add(group.sign(hostile, first + i, costly)));
+        envelopes.add(group.sign(fellow, costly));
+        group.order(envelopes);
+        group.pass(1_000_000);
+
+        long ahead = group.oracle.outcomes().tailMap(before, false).values().stream()
+                .flatMap(batch -> batch.calls().stream())
+                .takeWhile(call -> !call.operation().client().equals(fellow.id()))
+                .filter(call -> call.operation().client().equals(hostile.id()))
+                .count();
+        InvariantViolationException.unless(
+                ahead < BACKLOG / 2, PARTY_SHARES, "a customer waits for %s commands of another of its party", ahead);
+        InvariantViolationException.unless(
+                answers.stream().anyMatch(answer -> answer.result().isPresent()),
+                PARTY_SHARES,
+                "a customer loses its waiting read to another of its party");
     }
 
     /** After the attacker has left: the authority frees its storage, and no other party's. */
