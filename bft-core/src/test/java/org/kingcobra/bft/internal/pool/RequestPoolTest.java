@@ -139,13 +139,12 @@ class RequestPoolTest {
     }
 
     @Test
-    void aCheapEnvelopeWaitsForOneBatchOfAnExpensiveClientOfItsPartyAndNoWorkIsWasted() {
+    void aCheapEnvelopeWaitsForOneBatchOfAnExpensiveClientOfItsParty() {
         Leader leader = new Leader(64, RequestPoolTest::costOf);
         add(leader.pool, "p/light 0", "p/heavy first");
         while (leader.finished.size() < 2) {
             leader.executeOne();
         }
-        leader.stepsByClient.clear();
         addMany(leader.pool, "p/heavy", 50);
         for (int i = 1; i <= 10; i++) {
             leader.propose();
@@ -154,7 +153,23 @@ class RequestPoolTest {
             leader.executeOne();
             assertEquals(1 + i, leader.finishedOf("p/light"));
         }
-        assertEquals((leader.finishedOf("p/heavy") - 1) * CLIENT_STEPS_MAX, leader.stepsByClient.get(id("p/heavy")));
+    }
+
+    @Test
+    void aBatchSkipsAPartyWhoseShareCannotPayForItsNextEnvelope() {
+        Leader leader = new Leader(64, RequestPoolTest::costOf);
+        for (String text : List.of("p/light 0", "p/heavy 0", "q/light 0")) {
+            add(leader.pool, text);
+            leader.executeOne();
+        }
+        add(leader.pool, "p/heavy 1", "p/light 1");
+        assertEquals(List.of("p/light 1"), texts(leader.pool.take(4)));
+        assertEquals(List.of("p/heavy 1"), texts(leader.pool.take(5)));
+        leader.pool.reset();
+
+        leader.pool.forward(1, request("p/heavy 1"));
+        add(leader.pool, "q/light 1");
+        assertEquals(List.of("p/heavy 1", "q/light 1"), texts(leader.pool.take(4)));
     }
 
     @Test

@@ -102,7 +102,8 @@ final class ResourceExhaustionAttack {
                 Optional.of(RequestedOperation.of(new ScarceResourceService.HoldingsOf(attacker)));
         List<ReadResponse> answers = new ArrayList<>();
         group.voterOf(clerks.keySet().iterator().next()).input((node, now) -> {
-            node.read(new PendingReads.ReadRequest(readId(fellow, Long.MAX_VALUE), before + 1, query, answers::add), now);
+            node.read(
+                    new PendingReads.ReadRequest(readId(fellow, Long.MAX_VALUE), before + 1, query, answers::add), now);
             for (int i = 0; i < 2 * KEYS; i++) {
                 node.read(new PendingReads.ReadRequest(readId(hostile, i), before + 1, query, answer -> {}), now);
             }
