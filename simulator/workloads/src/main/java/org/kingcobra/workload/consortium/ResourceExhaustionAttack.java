@@ -18,6 +18,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.typed.ReadEvents;
 import org.kingcobra.bft.internal.execution.typed.StorageQuota;
@@ -112,7 +113,10 @@ final class ResourceExhaustionAttack {
                 List.of(RequestedOperation.of(new FactoringApi.Compute(EnvelopeWork.CLIENT_STEPS_MAX / 4, 0)));
         long first = group.oracle.reference().firstFreeOperation(hostile.id());
         List<Envelope> envelopes = new ArrayList<>();
-        IntStream.range(0, BACKLOG).forEach(i -> envelopes.add(group.sign(hostile, first + i, costly)));
+        EnvelopeSigner signer = new EnvelopeSigner(group.id(), hostile)
+                .at(group.oracle.reference().agreedTimeMicros());
+        IntStream.range(0, BACKLOG)
+                .forEach(i -> envelopes.add(group.cluster.read(signer.sign(first + i, first, costly))));
         envelopes.add(group.sign(fellow, costly));
         group.order(envelopes);
         group.pass(1_000_000);
@@ -198,6 +202,9 @@ final class ResourceExhaustionAttack {
                 operations.add(RequestedOperation.of(
                         new ScarceResourceService.KeepLater(ScarceResourceService.CAPACITY_BYTES / 8)));
                 operations.add(RequestedOperation.of(new FactoringApi.Compute(EnvelopeWork.CLIENT_STEPS_MAX / 2, 0)));
+            } else { // A party's smallest envelopes have the first turns, and its share pays for hundreds of cheap
+                     // ones.
+                operations.add(RequestedOperation.of(new ScarceResourceService.HoldingsOf("x".repeat(100))));
             }
             flood.add(group.sign(key, operations));
         }
