@@ -202,8 +202,8 @@ final class ResourceExhaustionAttack {
                 operations.add(RequestedOperation.of(
                         new ScarceResourceService.KeepLater(ScarceResourceService.CAPACITY_BYTES / 8)));
                 operations.add(RequestedOperation.of(new FactoringApi.Compute(EnvelopeWork.CLIENT_STEPS_MAX / 2, 0)));
-            } else { // A party's smallest envelopes have the first turns, and its share pays for hundreds of cheap
-                     // ones.
+            } else {
+                // A party's smallest envelopes have the first turns, so this keeps the costly ones first.
                 operations.add(RequestedOperation.of(new ScarceResourceService.HoldingsOf("x".repeat(100))));
             }
             flood.add(group.sign(key, operations));
