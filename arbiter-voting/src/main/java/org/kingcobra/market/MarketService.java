@@ -125,9 +125,9 @@ public final class MarketService {
         onAccountOf(buyer, call, () -> router.addSetback(type, buyer, seller, call));
     }
 
-    /** Takes a step of a trade that is under way. Its buyer's account gets the bytes, and no quota refuses them. */
-    public static void onAccountOf(ClientId buyer, Invocation call, Runnable step) {
-        call.withoutQuota(buyer, () -> {
+    /** Takes a further step of something that a client has begun, such as a trade. It gets the bytes, and no quota refuses them. */
+    public static void onAccountOf(ClientId client, Invocation call, Runnable step) {
+        call.withoutQuota(client, () -> {
             step.run();
             return Done.DONE;
         });

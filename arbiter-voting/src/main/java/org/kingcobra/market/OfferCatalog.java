@@ -125,11 +125,15 @@ final class OfferCatalog {
     /** An order may name its terms by the type's number alone, so that number must keep its meaning for a while. */
     private void retire(TypeId id, RequestType type, Invocation call) {
         if (type.terms().isDisputable()) {
-            retired.put(
-                    id,
-                    new RetiredType(
-                            new DefineType(id, type.name(), type.schema(), type.terms()),
-                            call.afterMicros(MarketLimits.RETIRED_TYPE_MICROS, new RetirementEnd(id))));
+            DefineType definition = new DefineType(id, type.name(), type.schema(), type.terms());
+            MarketService.onAccountOf(
+                    type.definer(),
+                    call,
+                    () -> retired.put(
+                            id,
+                            new RetiredType(
+                                    definition,
+                                    call.afterMicros(MarketLimits.RETIRED_TYPE_MICROS, new RetirementEnd(id)))));
         }
     }
 

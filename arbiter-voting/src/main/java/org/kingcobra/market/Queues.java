@@ -71,7 +71,13 @@ final class Queues {
         service.command(Enqueue.class, this::enqueue);
         service.command(ClaimItem.class, this::claim);
         service.action(Acknowledge.class, this::acknowledge);
-        service.timer(ItemLeaseEnd.class, (end, call) -> ready.put(end.position(), endLease(end.position(), call)));
+        service.timer(ItemLeaseEnd.class, (end, call) -> putBack(end.position(), call));
+    }
+
+    /** The item is charged to its publisher again, or a publisher could fill the quota of a worker whose claims expire. */
+    private void putBack(NamedPosition position, Invocation call) {
+        QueueItem item = endLease(position, call);
+        MarketService.onAccountOf(item.publisher(), call, () -> ready.put(position, item));
     }
 
     private void create(CreateQueue command, Invocation call) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.testing.ServiceHarness.identity;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.admin.ClientRequests.AssignRole;
 import org.kingcobra.bft.admin.ClientRequests.PermitClient;
 import org.kingcobra.bft.admin.ClientRequests.RevokeClient;
+import org.kingcobra.bft.admin.ClientRequests.StorageOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.admin.Permit.Role;
@@ -42,11 +44,15 @@ import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.Buy;
+import org.kingcobra.market.MarketCommands.ClaimItem;
 import org.kingcobra.market.MarketCommands.CreateQueue;
 import org.kingcobra.market.MarketCommands.CreateTopic;
 import org.kingcobra.market.MarketCommands.DefineType;
+import org.kingcobra.market.MarketCommands.DeleteType;
 import org.kingcobra.market.MarketCommands.Deliver;
+import org.kingcobra.market.MarketCommands.Enqueue;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
+import org.kingcobra.market.MarketCommands.WithdrawOffer;
 import org.kingcobra.market.MarketLimits;
 import org.kingcobra.market.MarketService;
 import org.kingcobra.market.RequestId;
@@ -190,6 +196,42 @@ class CustomersTest {
         long number = RequestIds.call(buyer, "dispute", new Dispute(disputed));
         RequestIds.call(seller, "concede", new Concede(number));
         RequestIds.call(buyer, "accuse", new Accuse(seller.id(), "a digest"));
+    }
+
+    @Test
+    void aClientAboveItsShareDeletesADisputableType() {
+        seller.call(new WithdrawOffer(REPORT));
+        group.unwrap(BatchExecutor.class).storage().limitTo(1);
+
+        seller.call(new DeleteType(REPORT));
+    }
+
+    @Test
+    void anItemWhoseClaimExpiresIsChargedToItsPublisherAgain() {
+        buyer.call(new CreateQueue("jobs", 1));
+        StorageOf own = new StorageOf(List.of(seller.id()));
+        long before = seller.call(own).get(0).bytes();
+        buyer.call(new Enqueue("jobs", ByteString.copyFrom(new byte[MarketLimits.BODY_BYTES])));
+        seller.call(new ClaimItem("jobs", 1));
+
+        group.advance(Duration.ofSeconds(1));
+
+        assertEquals(before, seller.call(own).get(0).bytes());
+    }
+
+    @Test
+    void aCustomersOpenTradesLeaveItsFellowsSomeOfASellersCover() {
+        seller.call(new RegisterOffer(REPORT, "report", 700, MarketLimits.HOUR_MICROS, Optional.empty()));
+        Client vandal = signUp("acme", "vandal");
+        Buy order = new Buy(REPORT, 700, "a report");
+
+        flood(i -> {
+            var answer = vandal.submit(order).join();
+            answer.value().ifPresent(trade -> seller.call(new Deliver(trade.request(), "goods")));
+            return answer;
+        });
+
+        seller.call(new Deliver(buyer.call(order).request(), "goods"));
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param party empty in a group of one owner, where the authority has the party's role
  * @param recovery the client has chosen it with its consent
  * @param allowanceBytes the storage allowance that its party has set for this client; 0 if it has set none
- * @param issuer the key that last permitted or revoked the client, assigned its role or replaced its lost key
+ * @param issuer the key that last permitted or banned the client, assigned its role or replaced its lost key
  * @param batch the batch in which the issuer did that
  * @param replacements the number of the client's former keys
  */

@@ -30,10 +30,10 @@ final class Channels {
                 !state.channels.contains(name) && !state.timers.isUsedByAnother(name, call),
                 FusionStatus.CHANNEL_EXISTS);
         Channel channel = nextEpoch(name, create.rules(), call);
-        state.channels.put(name, channel);
+        state.add(channel);
         GraceClock clock = GraceClock.start(create.rules().closeRule(), call);
         state.timings.put(name, new Timing(channel.config().epoch(), state.timers.accountOf(call), clock));
-        state.beginEpoch(channel, 0, call.now());
+        state.beginEpoch(channel, 0, call);
         return channel.config();
     }
 
@@ -56,7 +56,7 @@ final class Channels {
         long from = endEpoch(old, call);
         store(channel, call);
         restartTests(old, channel);
-        state.beginEpoch(channel, from, call.now());
+        state.beginEpoch(channel, from, call);
         return channel.config();
     }
 

@@ -26,7 +26,7 @@ final class FusionLimits {
 
     static final int KEPT_RESULTS_MAX = 2_048;
 
-    /** The readings in kept results that all channels share equally, so that history does not fill the storage. */
+    /** The readings in kept results that the channels of one owner share equally, so that history does not fill the storage. */
     static final int SHARED_STORED_READINGS = 1 << 19;
 
     /** A channel keeps so many results, however many channels there are. */
@@ -75,7 +75,7 @@ final class FusionLimits {
 
     /**
      * How many results are kept beside those of rounds that may still be open. Results with more sensors are larger, so
-     * fewer are kept. Fewer are also kept in a group with many channels.
+     * fewer are kept. Fewer are also kept if the owner has many channels.
      */
     static int keptResultsMax(int sensors, int channels) {
         int readings = Math.min(STORED_READINGS_PER_CHANNEL, SHARED_STORED_READINGS / channels);

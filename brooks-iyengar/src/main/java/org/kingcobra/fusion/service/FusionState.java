@@ -69,6 +69,7 @@ final class FusionState {
 
     final Definition service;
     final ServiceMap<String, Channel> channels;
+    private final ServiceMap<ClientId, Integer> channelsByOwner;
     final ServiceMap<String, Timing> timings;
     final ServiceMap<Long, EndedEpoch> endedEpochs;
     final ServiceMap<OpenKey, OpenRound> rounds;
@@ -93,6 +94,7 @@ final class FusionState {
         results = service.map("results", RoundKey.class, KeptRound.class);
         book = new EvidenceStore(service);
         channels = service.map("channels", String.class, Channel.class);
+        channelsByOwner = service.map("channels-by-owner", ClientId.class, Integer.class);
         summaries = new ChannelHealthScanner(service, progress);
     }
 
@@ -118,12 +120,20 @@ final class FusionState {
     /** Removes a channel, and all that is kept of it except open and unheard rounds. */
     void remove(Channel channel) {
         channels.remove(channel.name());
+        if (channelsByOwner.update(channel.config().owner(), 0, count -> count - 1) == 0) {
+            channelsByOwner.remove(channel.config().owner());
+        }
         timings.remove(channel.name());
         results.withPrefix(channel.name()).clear();
         for (int sensor = 0; sensor < channel.sensorCount(); sensor++) {
             book.forget(channel.key(sensor));
         }
         progress.remove(channel.name());
+    }
+
+    void add(Channel channel) {
+        channels.put(channel.name(), channel);
+        channelsByOwner.update(channel.config().owner(), 0, count -> count + 1);
     }
 
     MapRange<OpenKey, OpenRound> openRounds(Channel channel) {
@@ -156,28 +166,28 @@ final class FusionState {
     }
 
     /** Notes new rules, and permanently skips the rounds below their first one and below the given one. */
-    void beginEpoch(Channel channel, long from, Instant now) {
+    void beginEpoch(Channel channel, long from, Invocation call) {
         Optional<Progress> old = progress.get(channel.name());
         long next = firstOpen(
                 channel,
                 Math.max(
                         old.map(Progress::nextRound).orElse(0L),
                         Math.max(from, channel.rules().firstRound())));
-        int kept = forgetOldest(channel, next, old.map(Progress::keptRounds).orElse(0));
+        int kept = forgetOldest(channel, next, old.map(Progress::keptRounds).orElse(0), call);
         Optional<Instant> lastFused = old.flatMap(before -> before.summary().lastFused());
         List<SensorRecord> records = old.isEmpty() ? List.of() : book.records(channel);
-        progress.put(channel.name(), new Progress(next, kept, 0, summary(channel, now, lastFused, records, 0)));
+        progress.put(channel.name(), new Progress(next, kept, 0, summary(channel, call.now(), lastFused, records, 0)));
     }
 
     /** Keeps a result, and forgets the oldest beyond the limit. The records are those after the round. */
-    void keepResult(Channel channel, KeptRound closed, List<SensorRecord> records) {
+    void keepResult(Channel channel, KeptRound closed, List<SensorRecord> records, Invocation call) {
         ClosedRound round = closed.round();
         results.put(channel.round(round.round()), closed);
         Progress old = progress(channel);
         long next = channel.rules().closeRule().hasPeriod()
                 ? Math.max(old.nextRound(), round.round() + 1)
                 : firstOpen(channel, old.nextRound());
-        int kept = forgetOldest(channel, next, old.keptRounds() + 1);
+        int kept = forgetOldest(channel, next, old.keptRounds() + 1, call);
         int undetected =
                 round.watch().isDetectionOff() ? Math.min(old.undetectedRounds() + 1, SensorRecord.SILENT_ROUNDS) : 0;
         Optional<Instant> lastFused = round.result() instanceof FusionResult.Fused
@@ -225,8 +235,13 @@ final class FusionState {
     }
 
     /** Returns how many results remain. One above the first open round stays, or its round would be open again. */
-    private int forgetOldest(Channel channel, long next, int kept) {
-        int keptMax = FusionLimits.keptResultsMax(channel.sensorCount(), channels.size());
+    private int forgetOldest(Channel channel, long next, int kept, Invocation call) {
+        ClientId owner = channel.config().owner();
+        int keptMax = FusionLimits.keptResultsMax(channel.sensorCount(), channelsByOwner.getOrDefault(owner, 1));
+        if (kept > FusionLimits.KEPT_RESULTS_MIN && call.withoutQuota(owner, call::exceedsSoftQuota)) {
+            // Old results must not fill the owner's quota, which would stop its channels for good.
+            keptMax = Math.min(keptMax, Math.max(FusionLimits.KEPT_RESULTS_MIN, kept - 2));
+        }
         if (kept <= keptMax) {
             return kept;
         }

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness.TopicEvent;
@@ -38,6 +39,7 @@ import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
@@ -188,6 +190,39 @@ class RoundsTest {
         assertEquals(List.of(), summary.regions());
         assertEquals(rig.fused(0).bounds(), summary.bounds());
         assertTrue(rig.execute(OUTSIDER, new GetRounds("nowhere", List.of(0L))).is(FusionStatus.UNKNOWN_CHANNEL));
+    }
+
+    @Test
+    void theChannelsOfAnotherOwnerDoNotShortenTheHistory() {
+        FusionRig rig = FusionRig.of(64, 0);
+        for (int channel = 0; channel < 300; channel++) {
+            rig.execute(OUTSIDER, new CreateChannel("other-" + channel, FusionRig.rules(1, 0)))
+                    .orThrow();
+        }
+        int rounds = FusionLimits.keptResultsMax(64, 301) + 1;
+
+        rig.execute(
+                        OWNER,
+                        new CloseRounds(
+                                ROOM, LongStream.range(0, rounds).boxed().toList()))
+                .orThrow();
+
+        assertTrue(rig.service().round(ROOM, 0).isPresent());
+    }
+
+    @Test
+    void oldResultsDoNotFillTheQuotaOfTheirOwner() {
+        FusionRig rig = FusionRig.of(1, 0);
+        rig.harness.unwrap(BatchExecutor.class).storage().limitTo(60_000);
+
+        for (long round = 0; round < 400; round++) {
+            FusionRig.assertAccepted(rig.submit(1, round, 1, 2));
+            rig.execute(OWNER, new CloseRounds(ROOM, List.of(round))).orThrow();
+        }
+
+        assertEquals(Optional.empty(), rig.service().round(ROOM, 0));
+        assertTrue(
+                rig.service().round(ROOM, 400 - FusionLimits.KEPT_RESULTS_MIN).isPresent());
     }
 
     @Test

@@ -30,6 +30,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
@@ -120,6 +121,15 @@ class StockExchangeTest {
     void theLedgerBalancesAndNoServiceThrew() {
         assertEquals(List.of(), ledger().audit());
         assertEquals(List.of(), replica.failures());
+    }
+
+    @Test
+    void aSellerAboveItsShareCancelsAnOrderForAllItsShares() {
+        open(9, 9);
+        long order = done(sell(ISSUER, 5, 1_000)).order().id();
+        replica.unwrap(BatchExecutor.class).storage().limitTo(1);
+
+        done(as(ISSUER).submit(new CancelOrder(order)));
     }
 
     @Test

@@ -134,7 +134,7 @@ final class MoneyBugs {
                         "a client without room cannot send a request id, not even to dispute",
                         new Edit(
                                 "org.kingcobra.bft.idempotency.OutcomeStore",
-                                "!quota.fitsReserve(holder, bytes));",
+                                "!quota.fitsReserveForIds(holder, bytes));",
                                 "true);")));
     }
 }

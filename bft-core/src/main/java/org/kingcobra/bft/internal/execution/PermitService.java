@@ -202,7 +202,7 @@ final class PermitService {
         if (isAuthority && !old.party().isEmpty()) {
             permits.put(issued(ended(old, State.BANNED), call));
         } else if (old.state() == State.PERMITTED) {
-            permits.put(issued(ended(old, State.REVOKED), call));
+            permits.put(ended(old, State.REVOKED)); // It keeps its issuer, by which a later drop finds it.
         }
     }
 

@@ -65,6 +65,10 @@ class AllowanceTest {
 
     record Announce() implements Command<Answer.Done> {}
 
+    record AnnounceLater() implements Command<Answer.Done> {}
+
+    record Hoard() implements Command<Answer.Done> {}
+
     record Scribble(int characters) implements Command<Answer.Done> {}
 
     private enum Reason {
@@ -84,6 +88,8 @@ class AllowanceTest {
             call.nextId();
             return "x".repeat(echo.characters());
         });
+        service.action(Hoard.class, (hoard, call) -> call.every(Duration.ofMinutes(1), hoard));
+        service.timer(Hoard.class, (hoard, call) -> files.put(call.nextId(), "x".repeat(4_000)));
         return files;
     });
 
@@ -109,6 +115,8 @@ class AllowanceTest {
         service.event(Announce.class);
         service.retainEvents(512, 1 << 20, Duration.ofDays(1));
         service.action(Announce.class, (event, call) -> call.publish(event));
+        service.action(AnnounceLater.class, (later, call) -> call.after(Duration.ZERO, later));
+        service.timer(AnnounceLater.class, (later, call) -> call.publish(new Announce()));
         return stalls;
     });
 
@@ -311,19 +319,72 @@ class AllowanceTest {
         assertNames(CoreReason.SHARE_FULL, honest.submit(new Store(0)).join());
 
         withId(honest, new Remove(file)).orThrow();
+        withId(honest, new Echo(1_000)).orThrow();
+        assertNames(IdempotencyStatus.NO_ROOM_FOR_IDS, flood(i -> withId(honest, new Echo(0))));
         honest.call(ReplaceKey.signedBy(identity("next"), honest.groupId(), honest.id()));
-        assertNames(IdempotencyStatus.NO_ROOM_FOR_IDS, flood(i -> withId(group.client("next"), new Echo(0))));
+        flood(i -> withId(group.client("acme page"), new Echo(0)));
         as("acme").call(ReplaceKey.signedBy(identity("recovered"), honest.groupId(), honest.id()));
     }
 
     @Test
-    void anAnswerThatFitsNoAllowanceUndoesItsCommand() {
+    void anAnswerThatFitsNoAllowanceIsGivenOnceAndNotStored() {
         Client customer = signUp("acme");
+        Echo echo = new Echo(ALLOWANCE_BYTES);
 
-        assertNames(IdempotencyStatus.NO_ROOM_FOR_IDS, withId(customer, new Echo(ALLOWANCE_BYTES)));
+        assertEquals(ALLOWANCE_BYTES, RequestIds.call(customer, "long", echo).length());
 
-        assertEquals(PermitTable.PERMIT_BYTES, heldBy(customer));
-        assertEquals(1, customer.call(new Store(0)));
+        assertNames(
+                IdempotencyStatus.ID_TOO_OLD,
+                RequestIds.submit(customer, "long", echo).join());
+        assertTrue(heldBy(customer) < 2 * PermitTable.PERMIT_BYTES);
+        assertEquals(2, customer.call(new Store(0)));
+    }
+
+    @Test
+    void aRecurringTimerWaitsAtTwiceTheAllowanceAndSparesTheFellows() {
+        Client vandal = signUp("acme");
+        vandal.call(new Hoard());
+
+        IntStream.range(0, 80).forEach(minute -> group.advance(Duration.ofMinutes(1)));
+
+        long held = heldBy(vandal);
+        assertEquals(2 * ALLOWANCE_BYTES, held, 4_100);
+        signUp("acme").call(new Store(4_000));
+        as("acme").call(new SetAllowance(Optional.of(vandal.id()), 2 * ALLOWANCE_BYTES));
+        group.advance(Duration.ofHours(2));
+        assertTrue(heldBy(vandal) > held);
+    }
+
+    @Test
+    void theEventsOfACustomersTimersTakeNoneFromItsFellows() {
+        Client vandal = signUp("acme");
+        IntStream.range(0, 60).forEach(i -> {
+            vandal.call(new AnnounceLater());
+            group.advance(Duration.ofSeconds(1));
+        });
+
+        signUp("acme").call(new Announce());
+    }
+
+    @Test
+    void theKeysThatARegistrarGivesACustomerTakeNoneOfItsAllowance() {
+        Client victim = signUp("acme");
+
+        group.client("acme page").call(ReplaceKey.signedBy(identity("thief"), victim.groupId(), victim.id()));
+
+        assertEquals(PermitTable.PERMIT_BYTES, heldBy(group.client("thief")));
+    }
+
+    @Test
+    void aDropAfterABanFreesTheBytesOfCustomersThatWereRevokedFirst() {
+        Client vandal = signUp("acme");
+        fill(vandal);
+        as("acme").revoke(vandal.id());
+        group.govern(new RevokeClient(identity("acme page").id())).orThrow();
+
+        as("acme").dropPermitsSince(0);
+
+        assertEquals(0, storedBytes().get(0));
     }
 
     @Test

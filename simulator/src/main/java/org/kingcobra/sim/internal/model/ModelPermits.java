@@ -307,8 +307,10 @@ public final class ModelPermits {
         boolean bans = sender.equals(ClientId.AUTHORITY) && !old.party().isEmpty();
         require(old.state() != State.UNLISTED, CoreRefusal.CLIENT_IS_NOT_LISTED);
         require(bans || manages(sender, old), CoreRefusal.REVOCATION_OF_NO_REGISTRAR);
-        if (bans || old.state() == State.PERMITTED) {
-            change(old, bans ? State.BANNED : State.REVOKED, roleAfterEnd(old), sender, batch);
+        if (bans) {
+            change(old, State.BANNED, roleAfterEnd(old), sender, batch);
+        } else if (old.state() == State.PERMITTED) {
+            change(old, State.REVOKED, roleAfterEnd(old), old.issuer(), old.batch());
         }
     }
 

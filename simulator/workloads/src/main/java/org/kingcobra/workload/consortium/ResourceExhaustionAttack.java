@@ -196,8 +196,7 @@ final class ResourceExhaustionAttack {
     private List<Envelope> flood() {
         List<Envelope> flood = new ArrayList<>();
         for (Identity key : crowd) {
-            List<RequestedOperation> operations =
-                    new ArrayList<>(useEach("x".repeat(StorageQuota.PREPAID_RESERVE_BYTES)));
+            List<RequestedOperation> operations = new ArrayList<>(useEach("x".repeat(StorageQuota.PREPAID_ID_BYTES)));
             if (flood.size() < 16) {
                 operations.add(RequestedOperation.of(
                         new ScarceResourceService.KeepLater(ScarceResourceService.CAPACITY_BYTES / 8)));

@@ -39,7 +39,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 public final class PermitTable {
 
     /** The charge for a client: its record, its row in the table of usage, and the part of its reserve that is certain. */
-    public static final int PERMIT_BYTES = 256 + StorageQuota.PREPAID_RESERVE_BYTES;
+    public static final int PERMIT_BYTES = 256 + StorageQuota.PREPAID_ID_BYTES + StorageQuota.PREPAID_KEY_BYTES;
 
     /** The charge for each further key. */
     private static final int KEY_BYTES = 96;
@@ -181,20 +181,17 @@ public final class PermitTable {
     }
 
     /**
-     * Stores a record with a further key. If the client has no room, the sender's reserve takes the key. So no thief of a client's or
-     * a registrar's key can keep the party from a recovery.
+     * Stores a record with a further key, or refuses. The sender pays for the key, from its reserve if it has no room. So the thief
+     * of a registrar's key can neither fill a victim's allowance, nor keep the party from a recovery.
      */
     public void putNextKey(Permit next, boolean isByParty) {
-        Holder holder = store(next);
-        Holder sender = quota.payer().orElse(holder);
-        Optional<String> shortage = quota.shortage(holder, KEY_BYTES);
-        if (shortage.isEmpty()) {
-            quota.charge(holder, /* isReserve= */ false, KEY_BYTES);
-        } else if (quota.fitsReserve(sender, KEY_BYTES) || (isByParty && quota.fitsOwnReserve(sender, KEY_BYTES))) {
-            quota.charge(sender, /* isReserve= */ true, KEY_BYTES);
-        } else {
+        store(next);
+        Holder sender = quota.payer().orElseThrow();
+        Optional<String> shortage = quota.shortage(sender, KEY_BYTES);
+        if (shortage.isPresent() && !quota.fitsReserveForKeys(sender, KEY_BYTES, isByParty)) {
             throw new RefusedException(CoreStatus.STORAGE_QUOTA_EXHAUSTED, shortage.get());
         }
+        quota.charge(sender, /* isReserve= */ shortage.isPresent(), KEY_BYTES);
         clientsByKey.write(
                 SortKey.of(next.key().key()),
                 null,

@@ -5,8 +5,10 @@ import static org.kingcobra.bft.internal.storage.store.StorageUsage.NOBODY;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.codec.Codec;
 import org.kingcobra.bft.internal.storage.state.Holder;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
@@ -39,13 +41,16 @@ public final class StorageQuota {
     /** The capacity of a service that bounds its own state. Its writes are charged, and never refused. */
     public static final long UNLIMITED_BYTES = Long.MAX_VALUE;
 
-    /** Each permit pays for this much of its client's reserve, so nobody else can use it up. */
-    public static final int PREPAID_RESERVE_BYTES = 768;
+    /** Each permit pays for this much of its client's reserve: four request ids with short answers, and two further keys. */
+    public static final int PREPAID_ID_BYTES = 576;
 
-    /** A reserve is at most this part of the allowance, and all reserves of a party are this part of its share. */
-    private static final int RESERVE_PARTS = 16;
+    public static final int PREPAID_KEY_BYTES = 192;
 
-    private static final int RESERVE_BYTES_MAX = 32 << 10;
+    /** Beyond that, a reserve is this part of the client's own bytes, or of the share for the party's own systems together. */
+    private static final int RESERVE_PARTS = 32;
+
+    /** A customer's recurring timers store nothing beyond this many allowances. */
+    private static final int ALLOWANCES_OF_TIMERS = 2;
 
     /** See {@link Holder#partOf}. */
     private static final int USEFUL_BYTES = 64 << 10;
@@ -222,36 +227,56 @@ public final class StorageQuota {
         return bytes - bytes / HARD_QUARTERS * (HARD_QUARTERS - quarters);
     }
 
+    /** Whether a client's reserve can take a request id. That grows with its own bytes, so deleting them takes no other room. */
+    public boolean fitsReserveForIds(Holder holder, long bytes) {
+        long ownBytes = usage.row(StorageUsage.of(holder.client())).bytes();
+        return fitsReserve(holder, bytes, PREPAID_ID_BYTES + ownBytes / RESERVE_PARTS);
+    }
+
     /**
-     * Whether the reserve of a client can take further bytes. A key that costs nothing has none. Clients with an allowance leave half
-     * of their party's reserves to its own systems, such as a registrar that replaces lost keys.
+     * Whether a client's reserve can take a further key.
+     *
+     * @param isOfParty whether the client is a party. No thief of one of its systems can use up its reserve
      */
-    public boolean fitsReserve(Holder holder, long bytes) {
-        if (holder.share().isEmpty()) {
-            return false;
-        }
-        long held = reservedBy(holder.client()) + bytes;
-        long ofParty = reservedBy(holder.sharer()) + bytes;
-        return held <= PREPAID_RESERVE_BYTES
-                || (holder.hasAllowance()
-                        ? held <= Math.min(RESERVE_BYTES_MAX, holder.allowanceBytes() / RESERVE_PARTS)
-                                && ofParty <= reservesMax(holder) / 2
-                        : ofParty <= reservesMax(holder));
+    public boolean fitsReserveForKeys(Holder holder, long bytes, boolean isOfParty) {
+        return fitsReserve(holder, bytes, Math.max(PREPAID_KEY_BYTES, isOfParty ? reserveOfSystems(holder) : 0));
     }
 
-    /** Whether the reserve of a party's own key can take further bytes. That does not depend on the reserves of its clients. */
-    public boolean fitsOwnReserve(Holder party, long bytes) {
-        return reservedBy(party.client()) + bytes <= reservesMax(party);
+    /** A key that costs nothing has no reserve. Only clients without an allowance share one, so no customer can use up another's. */
+    private boolean fitsReserve(Holder holder, long bytes, long ownBytesMax) {
+        return holder.share().isPresent()
+                && (reserveOf(holder.client()).bytesIn(part) + bytes <= ownBytesMax
+                        || (!holder.hasAllowance()
+                                && reserveOf(holder.sharer()).bytes() + bytes <= reserveOfSystems(holder)));
     }
 
-    private long reservesMax(Holder holder) {
+    private long reserveOfSystems(Holder holder) {
         return holder.share()
                 .map(share -> share.of(group.bytesMax()) / RESERVE_PARTS)
                 .orElse(0L);
     }
 
-    private long reservedBy(ClientId account) {
-        return usage.row(StorageUsage.reserveOf(StorageUsage.of(account))).bytes();
+    private StorageUsage.Row reserveOf(ClientId account) {
+        return usage.row(StorageUsage.reserveOf(StorageUsage.of(account)));
+    }
+
+    /**
+     * Runs a recurring timer of a client. No write of a timer is refused, so it could otherwise fill the share of a customer's party.
+     *
+     * @return a refusal if the run has added bytes to a client that is far beyond its allowance. The caller must then undo the run
+     */
+    public Reply boundRecurring(ClientId client, Supplier<Reply> run) {
+        Holder holder = group.holderOf(client);
+        if (!holder.hasAllowance()) {
+            return run.get();
+        }
+        long before = usage.row(StorageUsage.of(client)).bytes();
+        Reply reply = run.get();
+        long after = usage.row(StorageUsage.of(client)).bytes();
+        return after > before && after / ALLOWANCES_OF_TIMERS > holder.allowanceBytes()
+                ? Reply.refused(
+                        CoreStatus.STORAGE_QUOTA_EXHAUSTED, CoreReason.ALLOWANCE_FULL.with(holder.allowanceBytes()))
+                : reply;
     }
 
     /** Adds bytes to a client or its reserve, whatever its limits, and returns the account to which they must be given back. */

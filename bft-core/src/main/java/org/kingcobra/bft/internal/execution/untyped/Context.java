@@ -56,9 +56,6 @@ public interface Context {
     /** Whether a typed service that has taken part in this command has declared that this refusal only means "not yet". */
     boolean isTemporary(Reply refusal);
 
-    /** Whether a refusal can still undo this command. It cannot once a service with state outside the journal has taken part. */
-    boolean isUndoable();
-
     /**
      * A service that numbers things must continue above this number. It is 0 until the group is recovered. Then it lies above
      * all numbers that the lost batches may have given out. {@code Invocation.nextId} obeys it.

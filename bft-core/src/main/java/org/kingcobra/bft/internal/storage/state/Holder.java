@@ -52,7 +52,7 @@ public record Holder(
 
     /**
      * This client's limit in a resource that a service has sized, such as places. It is the same fraction of its party's part as
-     * the allowance is of the party's storage, so it takes as many clients to use up either.
+     * the allowance is of the party's storage, or more if that would be useless.
      *
      * @param useful the limit is not below this amount, unless the party's part is small
      * @param storageBytes the group's storage limit

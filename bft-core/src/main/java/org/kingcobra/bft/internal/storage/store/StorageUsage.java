@@ -172,7 +172,8 @@ public final class StorageUsage implements Journal.Undoable {
         long client = of(holder.client());
         long ofParty = holder.party().isPresent() ? of(holder.party().get()) : NOBODY;
         long account = isReserve ? reserveOf(client) : client;
-        long party = isReserve ? reserveOf(ofParty) : ofParty;
+        // A customer's reserve is its own, so it counts for no party.
+        long party = isReserve ? (holder.hasAllowance() ? NOBODY : reserveOf(ofParty)) : ofParty;
         long waived = holder.isWaived() ? 1 : 0;
         Changed before = open(account);
         Row old = before.row;
