@@ -117,11 +117,11 @@ final class MoneyBugs {
                         new Edit(core + "governance.Shares", "permit.isCustomer() ?", "false ?")),
                 bug(
                         "rival-shrinks-a-share",
-                        "a party may hold as many bytes as remain free",
+                        "a party's share is a part of the storage that remains free",
                         new Edit(
                                 core + "typed.StorageQuota",
                                 "> scaled(share.of(group.bytesMax()), quarters)",
-                                "> group.bytesMax() - group.usedBytes()")),
+                                "> share.of(group.bytesMax() - group.usedBytes())")),
                 bug(
                         "sign-up-key-revokes",
                         "a registrar can revoke a customer, which then cannot dispute",
