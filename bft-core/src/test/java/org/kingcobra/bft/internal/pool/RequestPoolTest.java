@@ -195,12 +195,12 @@ class RequestPoolTest {
         while (leader.executed < 120) {
             leader.executeOne();
         }
-        long slack = 2 * CLIENT_STEPS_MAX + 2 * BATCH_STEPS_MAX;
-        long ofParty = leader.spentSteps.getOrDefault(id("p"), 0L);
-        assertEquals(leader.spentSteps.getOrDefault(id("q"), 0L), ofParty, slack);
+        double slack = 2.0 * CLIENT_STEPS_MAX + 2.0 * BATCH_STEPS_MAX;
+        double ofParty = leader.spentSteps.getOrDefault(id("p"), 0L);
+        assertEquals((double) leader.spentSteps.getOrDefault(id("q"), 0L), ofParty, slack);
         leader.stepsByClient.remove(id("q/e"));
         assertEquals(clients, leader.stepsByClient.size());
-        leader.stepsByClient.values().forEach(steps -> assertEquals((double) ofParty / clients, steps, slack));
+        leader.stepsByClient.values().forEach(steps -> assertEquals(ofParty / clients, (double) steps, slack));
     }
 
     @Test
