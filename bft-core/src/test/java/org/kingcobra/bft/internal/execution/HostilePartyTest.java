@@ -414,8 +414,8 @@ class HostilePartyTest {
         ClientId clerk = newClient("acme").id();
         List<ClientId> subscribers = new ArrayList<>();
         IntStream.range(0, 16)
-                .forEach(key -> subscribers.addAll(
-                        Collections.nCopies(6_000 >> key / 2, newClient("delta").id())));
+                .forEach(key -> subscribers.addAll(Collections.nCopies(
+                        6_000 >> (key / 2), newClient("delta").id())));
         subscribers.addAll(List.of(clerk, clerk));
         EventFanOut<ClientId> fanOut = new EventFanOut<>(key -> key);
         for (long nowMicros : List.of(0L, 1_000_000L)) {
