@@ -62,7 +62,7 @@ class SenderBudgetsTest {
         assertEquals(1_600, frames, 40);
 
         budgets.chargeClient(PARTY, client(0), 300, 1, nowMicros);
-        assertTrue(pauseOf(0) < 1_000 * (hostile + 1), "a retransmission pays only for itself");
+        assertTrue(pauseOf(0) < 1_000L * (hostile + 1), "a retransmission pays only for itself");
     }
 
     @Test
