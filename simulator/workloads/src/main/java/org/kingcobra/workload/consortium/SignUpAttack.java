@@ -155,6 +155,12 @@ final class SignUpAttack {
                 default -> use(random.pick(honest), random.pick(Resource.class));
             }
         }
+        for (String party : CommerceWorkload.PARTIES) {
+            while (!party.equals(CommerceWorkload.HOSTILE) && unpromisedBytes.getOrDefault(party, 0L) >= VANDAL_BYTES) {
+                signUpVandal(party);
+            }
+        }
+        vandals.forEach(vandal -> flood(vandal, Resource.RECEIPTS));
         List.of(Resource.RECEIPTS, Resource.TIMERS, Resource.REQUEST_IDS).forEach(resource -> flood(rival, resource));
         honest.forEach(customer -> use(customer, random.pick(Resource.class)));
         demand(hostage, new AcceptGoods(trades.get(0)));
