@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: ad013eadd31e64ccbf4c9c7118952e83bcf79b86a115a5e48480c4fc9b93903d
+group: 8fce7f906bddf09c941d3800d35780c0b4dba045564f3d29a8ca272a37ee4b61
 replicas:
-  0: localhost:18001
+  0: localhost:11501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 35102b06a42f0cb91466a89faa43f6947a43aae3ce2306d36880d104de203e9d
-  authority: e76decaf55343c65be01939a1bc98c283972ad638f3f67899584025f43ae27a7
+  nonce: db4cf21165be7b4e7cf4e82213987a3b7a43aae3ce2306d36880d104de203e9d
+  authority: 4eb9073601c6677dab5ff3f442a4827c8255346416780c91579fdc9d4e1320ab
   keys:
-    0: cc52e8dee71d91d9727d20d8f3a3280542a7cb40a223640899d032f31e15a0de
+    0: 4d7e16612b1db18f6a28217be489791bfbf14e0c2505402430458112e22c282f
   parties: acme
   operators: acme
 rules:

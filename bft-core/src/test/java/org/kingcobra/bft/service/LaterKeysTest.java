@@ -164,7 +164,7 @@ class LaterKeysTest {
         for (String subject : List.of(PHONE.toHex(), BEN.toHex() + "-" + LOST.toHex())) {
             RefusedException refusal =
                     assertThrows(RefusedException.class, () -> ben.on(Invited.class, subject, event -> {}));
-            assertTrue(refusal.getMessage().contains(ADA.toHex()), refusal::getMessage);
+            assertTrue(refusal.toString().contains(ADA.toHex()), refusal::getMessage);
             try (EventFollower<Invited> follower = EventFollower.of(ben, "dinners", subject, Invited.class)) {
                 assertThrows(RefusedException.class, () -> follower.poll(Duration.ZERO));
             }

@@ -252,7 +252,7 @@ class AllowanceTest {
         List<Usage> usage = group.client("acme").call(both);
 
         assertEquals(List.of(16L, 32L), Lists.transform(usage, each -> each.capacityBytes() >> 10));
-        usage.forEach(each -> assertEquals(each.capacityBytes(), each.bytes(), 64));
+        usage.forEach(each -> assertEquals((double) each.capacityBytes(), (double) each.bytes(), 64));
         assertEquals(
                 PermitTable.PERMIT_BYTES + heldBy(small) + heldBy(large),
                 storedBytes().get(0));
@@ -348,7 +348,7 @@ class AllowanceTest {
         IntStream.range(0, 80).forEach(minute -> group.advance(Duration.ofMinutes(1)));
 
         long held = heldBy(vandal);
-        assertEquals(2 * ALLOWANCE_BYTES, held, 4_100);
+        assertEquals(2.0 * ALLOWANCE_BYTES, (double) held, 4_100);
         signUp("acme").call(new Store(4_000));
         as("acme").call(new SetAllowance(Optional.of(vandal.id()), 2 * ALLOWANCE_BYTES));
         group.advance(Duration.ofHours(2));
