@@ -39,6 +39,15 @@ class PayloadFetcherTest {
     }
 
     @Test
+    void anUnansweredFetchOfAProposalIsRepeatedUntilTheBatchIsHere() {
+        proposeByDigests(1);
+        assertEquals(List.of("Status", "FetchBatch >0"), sent(follower.tickAt(100_000)));
+
+        follower.receive(0, new Message.FoundBatch(1, LARGE));
+        assertEquals(List.of("Ping >0", "Status"), sent(follower.tickAt(200_000)));
+    }
+
+    @Test
     void aStalledPeerGetsNamesAndNoBodies() {
         leader.decides(1, LARGE);
         leader.submit("y".repeat(BYTES));

@@ -76,6 +76,20 @@ final class Retransmission {
         boolean isStalled = state.instances.executed() == executedAtLastStatus;
         executedAtLastStatus = state.instances.executed();
         fetchMissing(isStalled);
+        fetchProposed();
+    }
+
+    /** A leader drops a FETCH beyond its rate limit. It offers a proposal again only after two STATUS messages, which may be too late. */
+    private void fetchProposed() {
+        for (ConsensusInstance instance : state.instances.after(state.instances.delivered())) {
+            if (!instance.awaitedEnvelopes().isEmpty()
+                    && state.nowMicros - instance.awaitedSinceMicros() >= state.settings.statusMicros() / 2) {
+                instance.proposal(state.regencies.installed())
+                        .ifPresent(proposal -> state.send(
+                                state.regencies.leader(),
+                                new Message.FetchBatch(instance.sequence, proposal.digest())));
+            }
+        }
     }
 
     /** The time at which the status timer fires next. Its period is shorter while this replica has unfinished work. */
