@@ -22,7 +22,7 @@ import org.kingcobra.court.Panel.Ballot;
  * that cannot sit may all be honest, so the error counts every corrupt arbiter of the roll as eligible.
  */
 final class Panels {
-    /** What a case remembers of the roll at its opening: the fewest seats, and the assumed corrupt arbiters. */
+    /** The numbers that a case keeps from the roll at its opening: the fewest seats, and the assumed corrupt arbiters. */
     record Opening(int seatsMin, int corruptMax) {}
 
     /** The arbiters from whom a panel is drawn, and how many of them may be corrupt. */

@@ -84,7 +84,7 @@ public interface Client extends AutoCloseable {
      * <p>The user signs each request, and services see only the user. This client's party pays for the work. The group
      * must permit both keys, and refuses other users with {@link CoreStatus#CLIENT_NOT_PERMITTED}.
      *
-     * <p>The signature of a command is valid for ten minutes, whatever other users send. If the signer throws, the call
+     * <p>The signature of a command is valid for ten minutes, regardless of other users. If the signer throws, the call
      * throws a {@link NotSentException}.
      *
      * <p>Even an asynchronous call waits for the first connection and for the signature. {@link #id} costs a query.

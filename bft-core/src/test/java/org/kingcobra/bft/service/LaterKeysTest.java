@@ -174,10 +174,10 @@ class LaterKeysTest {
 
     @Test
     void eachLookupIsChargedWhetherOrNotItsRecordIsCached() {
-        ClientId stranger = identity("stranger").id();
-        assertEquals(stepsOfCounting(stranger), stepsOfCounting(stranger));
-        assertEquals(stepsOfCounting(stranger), stepsOfCounting(BEN));
-        assertTrue(stepsOfCounting(stranger) > stepsOfCounting(ClientId.AUTHORITY));
+        ClientId outsider = identity("outsider").id();
+        assertEquals(stepsOfCounting(outsider), stepsOfCounting(outsider));
+        assertEquals(stepsOfCounting(outsider), stepsOfCounting(BEN));
+        assertTrue(stepsOfCounting(outsider) > stepsOfCounting(ClientId.AUTHORITY));
     }
 
     private long stepsOfCounting(ClientId id) {

@@ -211,7 +211,7 @@ class WalletsExampleIT {
         assertEquals(ada, register(token, "/recoveries", "ada", ADA_CODE));
         assertContains("'status':403", pay(ADA, "order-4", "bob", 1));
         assertContains("'status':403", get(ADA, "/wallet"));
-        assertContains("PERMIT_REFUSED", register(ADA, "/users", "eve", BOB_CODE));
+        assertContains("OWNER_HAS_WALLET", register(ADA, "/users", "eve", BOB_CODE));
         assertContains("'id':'1'", pay(token, "order-1", "bob", 250));
         assertContains("'payer':'ada'", pay(token, "order-4", "bob", 730));
         assertContains("'balance':1980", get(BOB, "/wallet"));

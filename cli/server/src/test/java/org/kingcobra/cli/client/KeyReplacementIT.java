@@ -65,7 +65,7 @@ class KeyReplacementIT {
             run(0, "govern revoke phone");
             run(0, "govern --as desk replace-key phone " + run(0, "govern --as tablet prove-key " + id));
             run(0, "govern permit " + tablet);
-            expect(0, "govern clients", id + " tablet: permitted, recoverable, current key " + tablet);
+            expect(0, "govern clients", id + " tablet: permitted, customer, recoverable, current key " + tablet);
             expect(0, "client mint 9 tablet", "to=ada");
             run(0, "client --as tablet --receipt ~/paid.cbor send 2 desk");
             expect(0, "client query mac.BalancesOf {\"participants\":[\"tablet\"]}", "\"value\":\"7\"");

@@ -103,9 +103,9 @@ class ListedByDefaultIT {
     void initMakesAnOpenGroupOnRequestAndSaysWhatThatRisks() throws UsageException, InterruptedException {
         assertHas(init("--open").err(), "fill the storage");
         try (LoopbackGroup group = StandardGroup.start(folder, 1, ReplicaOptions.DEFAULT)) {
-            Identity stranger = Identities.generate();
+            Identity outsider = Identities.generate();
             assertEquals(
-                    stranger.id(), group.awaitReady().client(stranger).call(new ClientOf(ClientKey.of(stranger.id()))));
+                    outsider.id(), group.awaitReady().client(outsider).call(new ClientOf(ClientKey.of(outsider.id()))));
         }
     }
 
@@ -113,12 +113,12 @@ class ListedByDefaultIT {
     @Test
     void aGroupFromJavaRefusesAStrangersCallWithoutWaitingForItsTimeout() throws InterruptedException {
         GroupConfig config = GroupConfig.create(folder, FreeAddresses.of(1));
-        Identity stranger = Identities.generate();
+        Identity outsider = Identities.generate();
         try (LoopbackGroup group = new LoopbackGroup(config).start(IdempotencyService.mount());
                 Client client = Clients.connect(
-                        group.awaitReady().config, stranger, ClientOptions.DEFAULT.withTimeout(Duration.ofHours(1)))) {
+                        group.awaitReady().config, outsider, ClientOptions.DEFAULT.withTimeout(Duration.ofHours(1)))) {
             assertThrows(
-                    ClientNotPermittedException.class, () -> client.call(new ClientOf(ClientKey.of(stranger.id()))));
+                    ClientNotPermittedException.class, () -> client.call(new ClientOf(ClientKey.of(outsider.id()))));
         }
     }
 

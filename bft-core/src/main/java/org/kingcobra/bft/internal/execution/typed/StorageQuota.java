@@ -279,7 +279,7 @@ public final class StorageQuota {
                 : reply;
     }
 
-    /** Adds bytes to a client or its reserve, whatever its limits, and returns the account to which they must be given back. */
+    /** Adds bytes to a client or its reserve, regardless of its limits, and returns the account to which they must be given back. */
     public long charge(Holder holder, boolean isReserve, long bytes) {
         addToTotal(bytes);
         return usage.charge(holder, isReserve, part, bytes);

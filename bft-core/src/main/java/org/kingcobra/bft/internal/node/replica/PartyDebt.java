@@ -21,7 +21,7 @@ final class PartyDebt {
     private final TreeSet<Debtor> byEnd =
             new TreeSet<>(Comparator.comparingLong(Debtor::end).thenComparing(Debtor::client));
 
-    /** What a client would have been repaid if it had always been in debt. */
+    /** The amount that a client would have been repaid if it had always been in debt. */
     private long repaidEach;
 
     /** The repaid steps that were too few to be divided. */

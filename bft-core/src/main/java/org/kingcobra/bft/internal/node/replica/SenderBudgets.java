@@ -63,7 +63,7 @@ public final class SenderBudgets {
         /** This replica's newest unanswered requests of a state transfer. */
         final Set<TransferMessage> awaited = new LinkedHashSet<>();
 
-        /** Who has caused the debt, if this is a party's bucket. */
+        /** The clients that have caused the debt, if this is a party's bucket. */
         final PartyDebt debt = new PartyDebt();
 
         void add(long more) {
