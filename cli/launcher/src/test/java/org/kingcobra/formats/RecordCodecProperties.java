@@ -45,6 +45,7 @@ import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.storage.store.SortKey;
 import org.kingcobra.bft.internal.util.text.TextType;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -143,10 +144,13 @@ class RecordCodecProperties {
                         .findFirst()
                         .map(text -> text.format(value))
                         .orElse(value.toString());
-            case BYTE_STRING ->
-                value instanceof ClientId id ? id.key() : value instanceof Digest digest ? digest.bytes() : value;
+            case BYTE_STRING -> bytesOf(value instanceof ClientKey key ? key.asId() : value);
             default -> value;
         };
+    }
+
+    private static Object bytesOf(Object value) {
+        return value instanceof ClientId id ? id.key() : value instanceof Digest digest ? digest.bytes() : value;
     }
 
     private static Optional<List<?>> elements(Object value) {

@@ -272,9 +272,7 @@ final class ServiceBugs {
                         "claimed-item-lost",
                         "an item that was claimed and not acknowledged does not come back",
                         new Edit(
-                                REQUEST + "Queues",
-                                "ready.put(end.position(), endLease(end.position(), call))",
-                                "endLease(end.position(), call)")),
+                                REQUEST + "Queues", "putBack(end.position(), call)", "endLease(end.position(), call)")),
                 bug(
                         "readings-of-another-epoch",
                         "a reading counts although it was signed under other rules",
