@@ -91,7 +91,8 @@ final class CarelessService {
                 String.class,
                 new LeasedMap.Terms(2, 2, 1, hotfix == Hotfix.OF_LEASE_TERMS ? 1 : 0),
                 (removed, call) -> {});
-        service.capacity(hotfix == Hotfix.OF_CAPACITY ? 1 << 21 : 1 << 20);
+        // A customer's part of this capacity must hold the large values.
+        service.capacity(hotfix == Hotfix.OF_CAPACITY ? 1 << 23 : 1 << 22);
         service.retainEvents(1, hotfix == Hotfix.OF_RETENTION ? 2 : 1);
         service.setting("city", Optional.of(hotfix == Hotfix.OF_SETTING ? "Bern" : "Basel"));
         service.temporaryRefusals(hotfix == Hotfix.OF_TEMPORARY_REFUSAL ? Reason.TAKEN : Reason.NO_FREE_DESK);
