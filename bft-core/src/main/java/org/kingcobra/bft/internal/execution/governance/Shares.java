@@ -106,6 +106,8 @@ public final class Shares {
     public Share shareOf(String party) {
         if (parties.partyCount() == 0) {
             return Share.WHOLE;
+        } else if (party.isEmpty()) {
+            return OF_AUTHORITY; // A client that belongs to no party is the authority's own.
         }
         long own = 0;
         long all = 0;
