@@ -137,7 +137,12 @@ public enum CoreStatus implements Status {
      */
     TYPES_DIFFER(48),
     /** A client was not permitted, revoked or given a new key. The result states the reason. */
-    PERMIT_REFUSED(49);
+    PERMIT_REFUSED(49),
+    /**
+     * The request concerns a time that the group's agreed time has not reached, so its answer could still change. Ask again later.
+     * The result contains that time in ISO 8601 format.
+     */
+    TIME_NOT_REACHED(51);
 
     private final int code;
 

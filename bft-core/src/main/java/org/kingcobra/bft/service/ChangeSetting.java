@@ -37,7 +37,7 @@ public record ChangeSetting(String name, String value) {
     /** Follows the service's name in the name of {@link ListSettings}. */
     public static final String QUERY = ".ListSettings";
 
-    /** A changeable setting of one service, with the text of its value. */
+    /** A changeable setting of one service, with the text of its value. That service's listeners hear it after each change. */
     public record ActiveSetting(String service, String name, String value) {}
 
     /** The query for the changeable settings of one service. {@link #active} sends it to all services. */

@@ -116,7 +116,9 @@ public final class HttpProblem extends Exception {
             return HttpResponseStatus.OK;
         } else if (reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)) {
             return HttpResponseStatus.UNPROCESSABLE_ENTITY;
-        } else if (reply.is(IdempotencyStatus.NO_ROOM_FOR_IDS) || reply.is(CoreStatus.INDEX_NOT_READY)) {
+        } else if (reply.is(IdempotencyStatus.NO_ROOM_FOR_IDS)
+                || reply.is(CoreStatus.INDEX_NOT_READY)
+                || reply.is(CoreStatus.TIME_NOT_REACHED)) {
             return HttpResponseStatus.SERVICE_UNAVAILABLE;
         } else if (reply.proposal().isPresent()) {
             return HttpResponseStatus.ACCEPTED;

@@ -174,8 +174,14 @@ public final class PartyKeys implements Accounts {
     public boolean mayView(ClientId reader, ClientId client) {
         return reader.equals(client)
                 || reader.equals(ClientId.AUTHORITY)
+                || (viewsParty(reader) && (partyCount() == 0 || partyOf(reader).equals(ownerOf(client))));
+    }
+
+    /** See {@link Requester#viewsParty}. */
+    public boolean viewsParty(ClientId reader) {
+        return reader.equals(ClientId.AUTHORITY)
                 || (newest().isAuthorityKey(keyOf(reader))
-                        && (partyCount() == 0 || partyOf(reader).equals(ownerOf(client))));
+                        && (partyCount() == 0 || partyOf(reader).isPresent()));
     }
 
     /** The party that pays for a key or an account. It also pays for its replicas, and for the timers and leases of revoked keys. */

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.execution.governance;
 
-import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -15,7 +14,6 @@ import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.ClientKey;
 import org.kingcobra.bft.model.Genesis;
 
 /** Decides which keys the group serves. It keeps the {@link ClientPolicy} as replicated state. */
@@ -60,27 +58,6 @@ public final class PermittedClients {
                 .forEach(each -> each.authority()
                         .ifPresent(
                                 authority -> authority.keys().forEach(key -> formerAuthority.put(key, each.number()))));
-    }
-
-    /** A key's client, as services see it. */
-    public Requester requester(ClientId key) {
-        record Reader(ClientId client, Optional<String> party, PermittedClients all) implements Requester {
-            @Override
-            public boolean mayView(ClientId other) {
-                return all.parties.mayView(client, other);
-            }
-
-            @Override
-            public boolean hasRoleOf(ClientId configured) {
-                return client.equals(all.roleHolder(configured));
-            }
-
-            @Override
-            public ClientId clientOf(ClientKey any) {
-                return all.parties.clientOf(any.asId());
-            }
-        }
-        return new Reader(parties.clientOf(key), parties.partyOf(key), this);
     }
 
     /** See {@link Requester#hasRoleOf}. */

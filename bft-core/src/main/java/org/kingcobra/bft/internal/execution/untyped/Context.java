@@ -103,6 +103,9 @@ public interface Context {
     /** See {@link Requester#mayView}. */
     boolean mayView(ClientId reader, ClientId client);
 
+    /** A client as the reader of a query that this service handles or asks. */
+    Requester reader(ClientId client);
+
     /** Whether a client has lost its permit, or its party has left. */
     boolean isRevoked(ClientId key);
 

@@ -35,6 +35,6 @@ public final class Mounts {
 
     /** Creates an instance on an empty state that belongs to no group, to inspect its declarations or its code. */
     public static Service instantiate(Mount mount) {
-        return instantiate(mount, new StateSpace(mount.name(), new Journal()));
+        return instantiate(mount, new StateSpace(mount.tag(), mount.name(), new Journal()));
     }
 }

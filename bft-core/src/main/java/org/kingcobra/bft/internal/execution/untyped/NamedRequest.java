@@ -1,12 +1,17 @@
 package org.kingcobra.bft.internal.execution.untyped;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.reflect.TypeToken;
 import com.google.protobuf.ByteString;
 import java.lang.reflect.Type;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.internal.util.text.TypeCheck;
@@ -127,5 +132,31 @@ public record NamedRequest(String name, ByteString body, ByteString requestHashe
     public static String topic(Class<?> event, String subject) {
         String name = RecordCodec.of(event).name();
         return subject.isEmpty() ? name : name + "/" + subject;
+    }
+
+    /**
+     * Sends one service's request to another, and returns the answer or throws its refusal.
+     *
+     * @param versions gives the active version of the service that handles a request's name
+     */
+    public static <R> R callNested(
+            Request<R> request, ToIntFunction<String> versions, Function<NamedRequest, Reply> service) {
+        RecordCodec<Object> codec = RecordCodec.ofValue(request);
+        int version = versions.applyAsInt(codec.name());
+        // It sends one hash of each type, so that the call costs the same in all releases.
+        Reply reply = service.apply(new NamedRequest(
+                codec.name(),
+                codec.encode(request, version),
+                codec.hashes(version).substring(0, Integer.BYTES),
+                answerCodec(request.getClass()).hashes(version).substring(0, Integer.BYTES)));
+        checkState(
+                !reply.is(CoreStatus.TYPES_DIFFER),
+                "this service's records of %s differ from those of the service that it calls, so use those: %s",
+                codec.name(),
+                reply);
+        if (!reply.isDone()) {
+            throw RefusedException.forHandler(reply);
+        }
+        return answer(request, reply).orThrow();
     }
 }

@@ -30,6 +30,7 @@ public final class StateSpace {
     /** The most collections of one space. It is far more than any service has, and few enough to hash cheaply. */
     private static final int COLLECTIONS_MAX = 1_024;
 
+    private final int tag;
     private final String name;
     private final Journal journal;
     private final TreeMap<String, ReplicatedCollection> collections = new TreeMap<>();
@@ -49,6 +50,12 @@ public final class StateSpace {
 
     /** An empty space. The executor creates one for each mount. */
     public StateSpace(String name, Journal journal) {
+        this(0, name, journal);
+    }
+
+    /** The space of a mounted service. */
+    public StateSpace(int tag, String name, Journal journal) {
+        this.tag = tag;
         this.name = name;
         this.journal = journal;
     }
@@ -121,6 +128,10 @@ public final class StateSpace {
     }
 
     /** The name of the service's mount. */
+    public int tag() {
+        return tag;
+    }
+
     public String name() {
         return name;
     }

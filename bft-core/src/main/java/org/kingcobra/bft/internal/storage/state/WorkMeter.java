@@ -24,8 +24,13 @@ public final class WorkMeter {
      * The client that is charged for the lasting bytes of the current command.
      *
      * @param hasQuota false in a timer, which is never refused for its bytes
+     * @param isSettling whether a service has lifted the quota, so that not even an explicit check refuses
      */
-    public record Payer(ClientId client, boolean hasQuota) {}
+    public record Payer(ClientId client, boolean hasQuota, boolean isSettling) {
+        public static Payer ofSettlement(ClientId debtor) {
+            return new Payer(debtor, /* hasQuota= */ false, /* isSettling= */ true);
+        }
+    }
 
     /** The payer of the current command; empty for work of the group itself. */
     public Optional<Payer> payer() {
@@ -34,7 +39,11 @@ public final class WorkMeter {
 
     /** Names the payer until the next {@link #start}. A service that calls this must restore the {@link #payer}. */
     public void chargeTo(ClientId client, boolean hasQuota) {
-        payer = Optional.of(new Payer(client, hasQuota));
+        chargeTo(new Payer(client, hasQuota, /* isSettling= */ false));
+    }
+
+    public void chargeTo(Payer next) {
+        payer = Optional.of(next);
     }
 
     /**
