@@ -22,7 +22,9 @@ import org.kingcobra.bft.service.GroupSetting;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.LedgerEvents.Posted;
 import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerEvents.Sent;
 import org.kingcobra.mac.LedgerQueries.CoinCondition;
 import org.kingcobra.mac.LedgerQueries.CoinState;
 import org.kingcobra.mac.Payment.Kind;
@@ -40,14 +42,11 @@ import org.kingcobra.mac.Payment.Kind;
  *   <li>The minted value equals the sum of the free, escrowed and retired value.
  * </ul>
  *
- * <p>No storage quota refuses a posting. Its hops displace its sender's older ones, and a sender without room has its
- * payee's coins merged instead of adding to them. Only a new account requires room, through {@link #open}.
+ * <p>New business needs room in its sender's storage quota, also in a timer ({@link #post}). A settlement needs none ({@link #settle}).
  */
 final class CoinBook {
     /** A merge leaves this many coins, so it is rare and spares the larger ones. */
     private static final int COINS_AFTER_MERGE = Ledger.COINS_MAX / 2;
-    /** An account keeps this many coins apart even if its payer has no room, so dust never reaches its largest coin. */
-    private static final int COINS_WITHOUT_ROOM = 2;
     /** An envelope ends with its signature. */
     private static final int SIGNATURE_BYTES = 64;
 
@@ -178,7 +177,7 @@ final class CoinBook {
     void admitPayee(ClientId payee, Invocation call) {
         call.require(!call.isRevoked(payee), LedgerStatus.RECEIVER_REVOKED, LedgerReason.PAYEE_NOT_SERVED.with());
         Ledger.requireKnown(payee, call);
-        open(payee, call);
+        open(payee);
     }
 
     /** Checks the receiver of a debt. An existing account was admitted once, so it is never refused. */
@@ -189,14 +188,21 @@ final class CoinBook {
     }
 
     /** Opens a key's account if it has none, within the sender's storage quota. */
-    void open(ClientId key, Invocation call) {
+    void open(ClientId key) {
         if (!accounts.contains(key)) {
-            hops.withRoom(call, () -> accounts.put(key, Account.EMPTY.pack()));
+            accounts.put(key, Account.EMPTY.pack());
         }
     }
 
-    /** Runs the moves of one request, and returns their result. */
+    /** Runs the moves of one request, and refuses it if they have left its sender beyond its quota. */
     <R> R post(Invocation call, Function<Posting, R> moves) {
+        R result = settle(call, moves);
+        call.requireQuota(0);
+        return result;
+    }
+
+    /** Runs the moves of one request regardless of the quota, and returns their result. */
+    <R> R settle(Invocation call, Function<Posting, R> moves) {
         return call.withoutQuota(() -> {
             Posting posting = new Posting(call);
             R result = moves.apply(posting);
@@ -214,7 +220,6 @@ final class CoinBook {
         private long nextSerial;
         private long minted;
         private long retired;
-        private boolean hasRoom = true;
 
         private Posting(Invocation call) {
             this.call = call;
@@ -261,14 +266,10 @@ final class CoinBook {
                         .add(spendable(payer, spend));
             }
             List<Payment> payments = new ArrayList<>();
-            byReceiver.forEach((to, taken) -> payments.add(handOver(new Order(kind, payer, to, ""), taken)));
+            byReceiver.forEach(
+                    (to, taken) -> payments.add(pay(new Order(kind, payer, to, ""), Coin.valueOf(taken), taken)
+                            .payment()));
             return payments;
-        }
-
-        /** Pays whole coins on the payer's quota, so a payee that sends the request cannot displace the payment. */
-        Payment handOver(Order order, List<Coin> taken) {
-            return call.withoutQuota(order.from, () -> pay(order, Coin.valueOf(taken), taken))
-                    .payment();
         }
 
         /** Exchanges a holder's free coins for a new coin of an amount, which it returns, and the change. */
@@ -315,12 +316,20 @@ final class CoinBook {
             Digest digest = hop.digest();
             paid.forEach(coin -> give(order.to, new Hop.Source(coin, payment.number(), digest)));
             change.ifPresent(coin -> give(order.from, new Hop.Source(coin, payment.number(), digest)));
-            hasRoom &= hops.append(hop, call);
-            payment.accounts().forEach(key -> after.put(key, statements.addLine(key, account(key), payment)));
-            if (order.kind != Kind.CHANGED && order.kind != Kind.RETIRED) {
-                call.publish(Received.subject(order.to), new Received(payment));
-            }
+            hops.append(hop, call);
+            payment.accounts().forEach(key -> addLine(key, payment));
             return hop;
+        }
+
+        private void addLine(ClientId key, Payment payment) {
+            Account account = statements.addLine(key, account(key), payment);
+            after.put(key, account);
+            long line = account.newest().line();
+            call.publish(
+                    Posted.subject(key),
+                    payment.effectOn(key) < 0
+                            ? new Sent(payment, line, account.total())
+                            : new Received(payment, line, account.total()));
         }
 
         private void give(ClientId holder, Hop.Source newest) {
@@ -334,7 +343,7 @@ final class CoinBook {
             long escrowed = 0;
             for (ClientId key : List.copyOf(after.keySet())) {
                 Account earlier = before.getOrDefault(key, Account.EMPTY);
-                mergeSmallCoins(key, earlier.coins().size());
+                mergeSmallCoins(key);
                 Account later = account(key);
                 accounts.put(key, later.pack());
                 held += later.free() - earlier.free();
@@ -350,11 +359,10 @@ final class CoinBook {
                     secret));
         }
 
-        private void mergeSmallCoins(ClientId holder, int countBefore) {
+        private void mergeSmallCoins(ClientId holder) {
             List<Coin> free = account(holder).coins();
-            int allowed = hasRoom ? Ledger.COINS_MAX : Math.max(COINS_WITHOUT_ROOM, countBefore);
-            if (free.size() > allowed) {
-                List<Coin> smallest = free.subList(0, free.size() - Math.min(allowed, COINS_AFTER_MERGE) + 1);
+            if (free.size() > Ledger.COINS_MAX) {
+                List<Coin> smallest = free.subList(0, free.size() - COINS_AFTER_MERGE + 1);
                 exchange(holder, Coin.valueOf(smallest), smallest);
             }
         }

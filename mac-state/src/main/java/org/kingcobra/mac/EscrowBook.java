@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientKey;
@@ -23,6 +25,8 @@ import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
 import org.kingcobra.mac.LedgerQueries.EscrowState;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
+import org.kingcobra.mac.LedgerQueries.EscrowsOfAccount;
+import org.kingcobra.mac.LedgerQueries.Side;
 import org.kingcobra.mac.Payment.Kind;
 
 /**
@@ -45,15 +49,37 @@ final class EscrowBook {
     /**
      * @param coin empty if the escrow holds no money
      * @param deadline empty if a service holds the escrow
+     * @param parties those under which {@link #byParty} lists the escrow
      */
     private record Escrow(
-            ClientId payer, ClientId payee, Optional<Coin> coin, String reference, Optional<Deadline> deadline) {
+            ClientId payer,
+            ClientId payee,
+            Optional<Coin> coin,
+            String reference,
+            Optional<Deadline> deadline,
+            List<String> parties) {
         long value() {
             return coin.map(Coin::value).orElse(0L);
         }
 
         CoinBook.Order orderTo(ClientId receiver) {
             return new CoinBook.Order(Kind.PAID, payer, receiver, reference);
+        }
+    }
+
+    private record ByAccount(ClientId account, Side side, int issuer, long number) {
+        ByAccount(ClientId account, Side side, EscrowId id) {
+            this(account, side, id.issuer(), id.number());
+        }
+
+        EscrowId id() {
+            return new EscrowId(issuer, number);
+        }
+    }
+
+    private record ByParty(String party, int issuer, long number) {
+        ByParty(String party, EscrowId id) {
+            this(party, id.issuer(), id.number());
         }
     }
 
@@ -66,6 +92,8 @@ final class EscrowBook {
     private final HopLog hops;
     private final LedgerConfiguration configuration;
     private final ServiceMap<EscrowId, Escrow> escrows;
+    private final ServiceMap<ByAccount, Done> byAccount;
+    private final ServiceMap<ByParty, Done> byParty;
     /** Each issuer's ranges of used numbers, from the id before the first to the last. A recovery starts a range. */
     private final ServiceMap<EscrowId, Long> usedNumbers;
 
@@ -74,6 +102,8 @@ final class EscrowBook {
         this.hops = hops;
         this.configuration = configuration;
         escrows = service.map("escrows", EscrowId.class, Escrow.class);
+        byAccount = service.map("escrows.accounts", ByAccount.class, Done.class);
+        byParty = service.map("escrows.parties", ByParty.class, Done.class);
         usedNumbers = service.map("escrows.numbers", EscrowId.class, Long.class);
         service.timer(RefundRange.class, this::refundStep);
     }
@@ -82,7 +112,7 @@ final class EscrowBook {
     OpenedEscrow open(OpenEscrow open, Invocation call) {
         ClientId payer = call.client();
         EscrowId id = nextId(Ledger.TAG, call);
-        Coin coin = coins.post(call, posting -> {
+        Coin coin = coins.settle(call, posting -> {
             Coin made = posting.exchange(
                     payer, open.amount(), posting.account(payer).covering(open.amount(), /* showsBalance= */ true));
             posting.lock(made, id);
@@ -92,11 +122,10 @@ final class EscrowBook {
         call.require(end.isAfter(hops.now(call)), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
         configuration.requireTimeout(Duration.between(hops.now(call), end));
         Ledger.requireKnown(open.payee(), call);
-        coins.open(open.payee(), call);
-        hops.withRoom(call, () -> {
-            Deadline deadline = new Deadline(end, call.at(end, new RefundRange(id, id)));
-            escrows.put(id, new Escrow(payer, open.payee(), Optional.of(coin), "", Optional.of(deadline)));
-        });
+        coins.open(open.payee());
+        Deadline deadline = new Deadline(end, call.at(end, new RefundRange(id, id)));
+        List<String> parties = AccountAccess.partiesOf(payer, open.payee(), call);
+        add(id, new Escrow(payer, open.payee(), Optional.of(coin), "", Optional.of(deadline), parties), call);
         return new OpenedEscrow(id, coin);
     }
 
@@ -117,18 +146,27 @@ final class EscrowBook {
         EscrowId id = nextId(call.caller().orElseThrow(), call);
         Optional<Coin> coin = taken.stream()
                 .findFirst()
-                .map(first -> coins.post(call, posting -> {
+                .map(first -> coins.settle(call, posting -> {
                     Coin exact = first.value() == hold.amount() ? first : posting.exchange(payer, hold.amount(), taken);
                     posting.lock(exact, id);
                     return exact;
                 }));
         if (coin.isPresent()) {
             Ledger.requireKnown(hold.payee(), call);
-            coins.open(hold.payee(), call);
+            coins.open(hold.payee());
         }
-        hops.withRoom(
-                call, () -> escrows.put(id, new Escrow(payer, hold.payee(), coin, hold.reference(), Optional.empty())));
+        List<String> parties = AccountAccess.partiesOf(payer, hold.payee(), call);
+        add(id, new Escrow(payer, hold.payee(), coin, hold.reference(), Optional.empty(), parties), call);
         return new Money.Held(id, hold.amount());
+    }
+
+    /** The check of the quota also covers the posting that has locked the coin. */
+    private void add(EscrowId id, Escrow escrow, Invocation call) {
+        escrows.put(id, escrow);
+        byAccount.put(new ByAccount(escrow.payer, Side.PAYER, id), Done.DONE);
+        byAccount.put(new ByAccount(escrow.payee, Side.PAYEE, id), Done.DONE);
+        escrow.parties.forEach(party -> byParty.put(new ByParty(party, id), Done.DONE));
+        call.requireQuota(0);
     }
 
     private EscrowId nextId(int issuer, Invocation call) {
@@ -148,11 +186,14 @@ final class EscrowBook {
         }
         // In an open group, the stored payee may have become the new key of a party since.
         ClientId payee = call.clientOf(ClientKey.of(escrow.payee));
-        return coins.post(call, posting -> {
-            close(id, posting, call);
-            escrow.coin.ifPresent(coin -> posting.handOver(escrow.orderTo(payee), List.of(coin)));
-            return escrow.value();
-        });
+        // The payer has accepted this payment, so it bears the storage.
+        return call.withoutQuota(
+                escrow.payer,
+                () -> coins.settle(call, posting -> {
+                    close(id, posting, call);
+                    escrow.coin.ifPresent(coin -> posting.pay(escrow.orderTo(payee), coin.value(), List.of(coin)));
+                    return escrow.value();
+                }));
     }
 
     Payment releasePart(Money.ReleasePart part, Invocation call) {
@@ -167,13 +208,21 @@ final class EscrowBook {
         if (part.amount() == 0) {
             return escrow.orderTo(part.to()).payment(0, hops.now(call), 0);
         }
-        return coins.post(call, posting -> {
+        return coins.settle(call, posting -> {
             Coin coin = escrow.coin.orElseThrow();
             posting.unlock(coin);
             coins.requireCreditor(part.to(), call);
             Hop hop = posting.pay(escrow.orderTo(part.to()), part.amount(), List.of(coin));
             hop.change().ifPresent(rest -> posting.lock(rest, id));
-            escrows.put(id, new Escrow(escrow.payer, escrow.payee, hop.change(), escrow.reference, escrow.deadline));
+            escrows.put(
+                    id,
+                    new Escrow(
+                            escrow.payer,
+                            escrow.payee,
+                            hop.change(),
+                            escrow.reference,
+                            escrow.deadline,
+                            escrow.parties));
             return hop.payment();
         });
     }
@@ -189,7 +238,7 @@ final class EscrowBook {
         if (!isIssuer(id, call) && !isReclaimed) {
             requireClient(id, escrow, escrow.payee, LedgerStatus.NOT_THE_PAYEE, call);
         }
-        return coins.post(call, posting -> close(id, posting, call)).value();
+        return coins.settle(call, posting -> close(id, posting, call)).value();
     }
 
     /** The range ends at an existing escrow, so its later steps spare those that the service opens meanwhile. */
@@ -207,21 +256,53 @@ final class EscrowBook {
     private void refundStep(RefundRange range, Invocation call) {
         MapRange<EscrowId, Escrow> open = escrows.from(range.first).upTo(range.last);
         for (EscrowId id : open.keys().limit(REFUNDS_PER_STEP).toList()) {
-            coins.post(call, posting -> close(id, posting, call));
+            coins.settle(call, posting -> close(id, posting, call));
         }
         if (!open.isEmpty()) {
             call.withoutQuota(() -> call.after(Duration.ZERO, range));
         }
     }
 
-    List<EscrowState> page(EscrowsOf query) {
-        return escrows.withPrefix(query.serviceTag())
-                .after(new EscrowId(query.serviceTag(), query.after()))
-                .entries()
-                .limit(LedgerQueries.PAGE_PAYMENTS)
-                .map(entry -> {
-                    Escrow escrow = entry.getValue();
-                    return new EscrowState(entry.getKey(), escrow.payer, escrow.payee, escrow.value());
+    List<EscrowState> page(EscrowsOf query, AccountAccess access) {
+        int issuer = query.serviceTag();
+        EscrowId after = new EscrowId(issuer, query.after());
+        return page(access.select(
+                () -> escrows.withPrefix(issuer).after(after).keys(),
+                party -> byParty.withPrefix(party, issuer)
+                        .after(new ByParty(party, after))
+                        .keys()
+                        .map(key -> new EscrowId(issuer, key.number)),
+                account -> Stream.of(Side.values())
+                        .flatMap(side -> byAccount
+                                .withPrefix(account, side, issuer)
+                                .after(new ByAccount(account, side, after))
+                                .keys()
+                                .limit(LedgerQueries.PAGE_PAYMENTS))
+                        .map(ByAccount::id)
+                        .sorted()
+                        .distinct()));
+    }
+
+    List<EscrowState> page(EscrowsOfAccount query) {
+        MapRange<ByAccount, Done> all = byAccount.withPrefix(query.account(), query.side());
+        return page(query.after()
+                .map(id -> all.after(new ByAccount(query.account(), query.side(), id)))
+                .orElse(all)
+                .keys()
+                .map(ByAccount::id));
+    }
+
+    private List<EscrowState> page(Stream<EscrowId> ids) {
+        return ids.limit(LedgerQueries.PAGE_PAYMENTS)
+                .map(id -> {
+                    Escrow escrow = escrows.get(id).orElseThrow();
+                    return new EscrowState(
+                            id,
+                            escrow.payer,
+                            escrow.payee,
+                            escrow.value(),
+                            Optional.of(escrow.reference),
+                            escrow.deadline.map(Deadline::end));
                 })
                 .toList();
     }
@@ -230,18 +311,19 @@ final class EscrowBook {
         return escrows.contains(id);
     }
 
-    /** Unlocks a coin if its payer has reserved it for a slip, and returns whether that was so. */
-    boolean endReservation(ClientId payer, CoinId coin, Posting posting, Invocation call) {
-        Optional<EscrowId> reservation = coins.find(coin)
+    /** The escrow by which a payer has reserved a coin for a slip. */
+    Optional<EscrowId> reservationOf(ClientId payer, CoinId coin) {
+        return coins.find(coin)
                 .filter(held -> held.holder().equals(payer))
                 .flatMap(CoinBook.Holding::escrow)
                 .filter(id -> isReservation(id, escrows.get(id).orElseThrow()));
-        reservation.ifPresent(id -> close(id, posting, call));
-        return reservation.isPresent();
     }
 
-    private Escrow close(EscrowId id, Posting posting, Invocation call) {
+    Escrow close(EscrowId id, Posting posting, Invocation call) {
         Escrow escrow = escrows.remove(id).orElseThrow();
+        byAccount.remove(new ByAccount(escrow.payer, Side.PAYER, id));
+        byAccount.remove(new ByAccount(escrow.payee, Side.PAYEE, id));
+        escrow.parties.forEach(party -> byParty.remove(new ByParty(party, id)));
         escrow.deadline.map(Deadline::timer).ifPresent(call::cancel);
         escrow.coin.ifPresent(posting::unlock);
         return escrow;

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,150 +12,125 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.GroupSetting;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.mac.Payment.Kind;
 
 /**
- * Stores the recent hops, from which trails, statements and proofs of double spending are read.
+ * Stores the payments of the retention period as hops, from which trails, statements and proofs of double spending are read.
  *
- * <p>A full quota must not refuse a payment, so a hop makes its own room. It displaces hops that are older than the
- * retention period. While its sender exceeds the soft storage quota, it also displaces that sender's oldest hops, and
- * never those of another sender. Displaced hops remain in the group's history.
+ * <p>The retention is a promise. One timer removes the hops that are older, and nothing else removes any. That timer exists exactly
+ * while there are hops. Removed hops remain in the group's history.
  */
 final class HopLog {
-    /** The storage of a hop without its sources, as a number of sources. */
-    private static final int HOP_WEIGHT = 8;
-    /** This many hops take more storage than an account, an escrow or a goods receipt. */
-    private static final int HOPS_PER_ENTRY = 3;
-    /** Anybody's hops expire, so a command removes about this weight of them, however many payments it makes. */
-    private static final int EXPIRED_WEIGHT_PER_COMMAND = 8 * HOP_WEIGHT;
+    /** This many of the costliest removals fit the work limit. */
+    private static final int REMOVALS_PER_RUN = 64;
+    /** The timer waits this much longer than it must, so that a steady load needs few runs. */
+    private static final Duration REMOVAL_DELAY = Duration.ofSeconds(1);
+    /** The group slows down a long chain of overdue timers, so a backlog waits for the next clock reading after this many runs. */
+    private static final int RUNS_IN_A_ROW = 1_000;
 
-    /** @param sender the {@link Invocation#quotaAccount} that is charged for the hop */
-    private record Stored(long sender, Hop hop) {}
+    /** @param parties those under which {@link #byParty} lists the hop */
+    private record Stored(Hop hop, List<String> parties) {}
 
-    private record BySender(long sender, long payment) {}
+    private record ByParty(String party, long payment) {}
 
     private record CoinAt(long serial, long hop) {}
 
-    /**
-     * @param oldest no stored hop is older, so most payments need not read the oldest hop
-     * @param sequence the batch of the newest hop's command
-     * @param index the position of that command in its batch
-     */
-    private record Span(long lastNumber, Instant oldest, Instant newest, long sequence, int index) {}
+    private record Newest(long number, Instant time) {}
 
-    private final Duration retention;
+    private record Removal(Optional<TimerId> timer) {}
+
+    private record RemoveExpiredPayments(int runsInARow) {}
+
+    private final GroupSetting<Duration> retention;
     private final ServiceMap<Long, Stored> hops;
-    private final ServiceMap<BySender, Done> bySender;
+    private final ServiceMap<ByParty, Done> byParty;
     /** The payment by which a holder has signed a coin away. A reaped coin no longer leads there. */
     private final ServiceMap<CoinAt, Long> signedAway;
 
-    private final ServiceCell<Span> span;
+    private final ServiceCell<Newest> newest;
+    private final ServiceCell<Removal> removal;
     private final Consumer<Payment> onRemoval;
 
-    HopLog(Definition service, Duration retention, Consumer<Payment> onRemoval) {
-        this.retention = retention;
+    HopLog(Definition service, Duration firstRetention, Consumer<Payment> onRemoval) {
         this.onRemoval = onRemoval;
+        retention = service.groupSetting(
+                Ledger.RETENTION_SETTING,
+                ChangeSetting.textOf(firstRetention),
+                ChangeSetting.duration(LedgerConfiguration.DURATION_MAX));
         hops = service.map("payments", Long.class, Stored.class);
-        bySender = service.map("payments.senders", BySender.class, Done.class);
+        byParty = service.map("payments.parties", ByParty.class, Done.class);
         signedAway = service.map("payments.coins", CoinAt.class, Long.class);
-        span = service.cell("payments.span", Span.class, new Span(0, Instant.EPOCH, Instant.EPOCH, 0, 0));
-    }
-
-    /** A former party has paid for other keys' coins and accounts, so {@code govern free} may remove only its hops. */
-    void restrictSweeps(Definition service) {
-        service.sweepOnly(hops, (stored, timers) -> remove(stored.hop.payment().number()));
+        newest = service.cell("payments.newest", Newest.class, new Newest(0, Instant.EPOCH));
+        removal = service.cell("payments.removal", Removal.class, new Removal(Optional.empty()));
+        service.timer(RemoveExpiredPayments.class, this::removeExpired);
+        service.on(ChangeSetting.ActiveSetting.class, (changed, call) -> scheduleRemoval(call));
     }
 
     long nextNumber(Invocation call) {
-        return Math.max(span.get().lastNumber, call.idFloor()) + 1;
+        return Math.max(newest.get().number, call.idFloor()) + 1;
     }
 
     /** The time of a new payment. A late timer sees its due time, but must not date a payment back. */
     Instant now(Invocation call) {
-        return Comparators.max(span.get().newest, call.now().plus(call.lateness()));
+        return Comparators.max(newest.get().time, call.agreedTime());
     }
 
-    /** Stores a hop, and removes older ones for it. Returns false if that has left its sender above the soft quota. */
-    boolean append(Hop hop, Invocation call) {
+    void append(Hop hop, Invocation call) {
         Payment payment = hop.payment();
-        Span last = span.get();
-        int index = call.ordered().index();
-        boolean isSameCommand = last.sequence == hop.sequence() && last.index == index;
-        Instant oldest =
-                isSameCommand ? last.oldest : removeBefore(payment.time().minus(retention));
-        boolean hasRoom = makeRoom(2 * weight(hop), call); // More than the hop adds, so that an excess shrinks.
-        long sender = call.quotaAccount();
-        hops.put(payment.number(), new Stored(sender, hop));
-        bySender.put(new BySender(sender, payment.number()), Done.DONE);
+        Stored stored = new Stored(hop, AccountAccess.partiesOf(payment.from(), payment.receiver(), call));
+        hops.put(payment.number(), stored);
+        stored.parties.forEach(party -> byParty.put(new ByParty(party, payment.number()), Done.DONE));
         signedCoins(hop).forEach(coin -> signedAway.put(coin, payment.number()));
-        span.set(new Span(payment.number(), oldest, payment.time(), hop.sequence(), index));
-        return hasRoom;
-    }
-
-    /** Removes the sender's oldest hops up to a weight, and returns whether it is then within its soft quota. */
-    private boolean makeRoom(int weight, Invocation call) {
-        int left = weight;
-        while (call.exceedsSoftQuota()) {
-            List<Long> displaced = left > 0 ? displaceable(1, call) : List.of();
-            if (displaced.isEmpty()) {
-                return false;
-            }
-            left -= remove(displaced.get(0));
-        }
-        return true;
-    }
-
-    /** Stores a lasting entry. The quota refuses it only if the sender has no old hops that can make room. */
-    void withRoom(Invocation call, Runnable store) {
-        List<Long> displaced = call.exceedsSoftQuota() ? displaceable(HOPS_PER_ENTRY, call) : List.of();
-        if (displaced.isEmpty()) {
-            store.run();
-        } else {
-            displaced.forEach(this::remove);
-            call.withoutQuota(() -> {
-                store.run();
-                return Done.DONE;
-            });
+        newest.set(new Newest(payment.number(), payment.time()));
+        if (hops.size() == 1) {
+            scheduleRemoval(call);
         }
     }
 
-    /** A number of the sender's oldest hops, or none if that would include its newest. */
-    private List<Long> displaceable(int count, Invocation call) {
-        List<Long> oldest = bySender.withPrefix(call.quotaAccount())
-                .keys()
-                .limit(count + 1L)
-                .map(BySender::payment)
+    private void removeExpired(RemoveExpiredPayments run, Invocation call) {
+        Instant horizon = now(call).minus(retention.get());
+        List<Stored> expired = hops.values()
+                .limit(REMOVALS_PER_RUN)
+                .takeWhile(stored -> stored.hop.payment().time().isBefore(horizon))
                 .toList();
-        return oldest.size() > count ? oldest.subList(0, count) : List.of();
-    }
-
-    /** Removes some expired hops, and returns a time that no remaining hop precedes. */
-    private Instant removeBefore(Instant limit) {
-        Instant oldest = span.get().oldest;
-        int left = EXPIRED_WEIGHT_PER_COMMAND;
-        while (left > 0 && oldest.isBefore(limit) && hops.size() > 0) {
-            Payment first = hops.first().orElseThrow().getValue().hop.payment();
-            oldest = first.time();
-            left -= oldest.isBefore(limit) ? remove(first.number()) : 0;
+        expired.forEach(this::remove);
+        if (expired.size() < REMOVALS_PER_RUN) {
+            scheduleRemoval(call);
+        } else {
+            // It continues at the present, so overdue deadlines of escrows go first.
+            int runs = (run.runsInARow + 1) % RUNS_IN_A_ROW;
+            setTimer(Optional.of(now(call).plus(runs == 0 ? 1 : 0, ChronoUnit.MICROS)), runs, call);
         }
-        return oldest;
     }
 
-    /** Returns the weight of the removed hop. */
-    private int remove(long number) {
-        Stored stored = hops.remove(number).orElseThrow();
-        bySender.remove(new BySender(stored.sender, number));
+    private void scheduleRemoval(Invocation call) {
+        Optional<Instant> oldest =
+                hops.first().map(first -> first.getValue().hop.payment().time());
+        setTimer(oldest.map(time -> time.plus(retention.get()).plus(REMOVAL_DELAY)), 0, call);
+    }
+
+    private void setTimer(Optional<Instant> due, int runsInARow, Invocation call) {
+        removal.get().timer.ifPresent(call::cancel);
+        Invocation own = call.withoutClient();
+        own.withoutQuota(own.client(), () -> {
+            removal.set(new Removal(due.map(time -> own.at(time, new RemoveExpiredPayments(runsInARow)))));
+            return Done.DONE;
+        });
+    }
+
+    private void remove(Stored stored) {
+        Payment payment = stored.hop.payment();
+        hops.remove(payment.number());
+        stored.parties.forEach(party -> byParty.remove(new ByParty(party, payment.number())));
         signedCoins(stored.hop).forEach(signedAway::remove);
-        onRemoval.accept(stored.hop.payment());
-        return weight(stored.hop);
-    }
-
-    private static int weight(Hop hop) {
-        return HOP_WEIGHT + hop.sources().size();
+        onRemoval.accept(payment);
     }
 
     private static List<CoinAt> signedCoins(Hop hop) {
@@ -179,13 +155,16 @@ final class HopLog {
         return signedAway.get(new CoinAt(spend.coin().serial(), spend.hop())).map(this::require);
     }
 
-    /** A page of hops, oldest first. */
-    List<Hop> after(long number) {
-        return hops.after(number)
-                .values()
-                .limit(LedgerQueries.PAGE_PAYMENTS)
-                .map(Stored::hop)
-                .toList();
+    /** The numbers of the stored payments, oldest first. */
+    Stream<Long> numbersAfter(long number) {
+        return hops.after(number).keys();
+    }
+
+    Stream<Long> numbersAfter(String party, long number) {
+        return byParty.withPrefix(party)
+                .after(new ByParty(party, number))
+                .keys()
+                .map(ByParty::payment);
     }
 
     /** The numbers of the stored payments, newest first. */
@@ -193,23 +172,19 @@ final class HopLog {
         return hops.before(number).reversed().keys();
     }
 
-    /** The number of the last stored payment before a time, or 0. Times never decrease, so this is a binary search. */
-    long lastNumberBefore(Instant time) {
-        long low = 0;
-        long high = time.isAfter(span.get().oldest) ? span.get().lastNumber : 0;
-        while (low < high) {
-            long middle = low + (high - low + 1) / 2;
-            Optional<Payment> earlier = hops.from(middle)
-                    .first()
-                    .map(entry -> entry.getValue().hop.payment())
-                    .filter(payment -> payment.time().isBefore(time));
-            if (earlier.isPresent()) {
-                low = earlier.get().number();
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
+    Stream<Long> numbersBefore(String party, long number) {
+        return byParty.withPrefix(party)
+                .before(new ByParty(party, number))
+                .reversed()
+                .keys()
+                .map(ByParty::payment);
+    }
+
+    /** The time of the last stored payment with at most this number. */
+    Optional<Instant> timeUpTo(long number) {
+        return hops.upTo(number)
+                .last()
+                .map(last -> last.getValue().hop.payment().time());
     }
 
     /** Follows a coin backwards from the hop that gave it. */

@@ -28,6 +28,8 @@ public final class Ledger {
     /** The name of the ledger's mount. */
     public static final String NAME = "mac";
 
+    /** The name of the group setting that says how long payments are kept, such as {@code 400d}. */
+    public static final String RETENTION_SETTING = "paymentRetention";
     /** The most free coins of one key, and the most coins that one command names. The ledger merges further ones. */
     public static final int COINS_MAX = 32;
 

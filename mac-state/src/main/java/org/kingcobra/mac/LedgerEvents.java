@@ -2,25 +2,56 @@ package org.kingcobra.mac;
 
 import com.google.common.io.BaseEncoding;
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Requester;
+import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
 
-/** The events of the ledger. Clients see only {@link Received}, and services see all. See also {@link JointTransaction.Committed}. */
+/** The events of the ledger. Clients see only {@link Posted}, and services see all. See also {@link JointTransaction.Committed}. */
 public final class LedgerEvents {
     private LedgerEvents() {}
 
-    /** A client has received a payment. The ledger retains this event, and only that client and its party may read it. */
-    public record Received(Payment payment) {
-        /** The subject of a payee's events, which is its id in hexadecimal. */
-        public static String subject(ClientId payee) {
-            return payee.toHex();
+    /**
+     * A new line of an account's statement. Each line has exactly one event, so a payment between two accounts has two. The ledger
+     * retains these events, and only the account's holder and its party may read them.
+     */
+    public sealed interface Posted {
+        /** The subject of an account's events, which is its id in hexadecimal. */
+        static String subject(ClientId account) {
+            return account.toHex();
         }
 
-        static boolean isVisible(String subject, Requester reader) {
-            return subject.length() == 2 * ClientId.BYTES
-                    && BaseEncoding.base16().lowerCase().canDecode(subject)
-                    && reader.mayView(new ClientId(ByteString.fromHex(subject)));
+        /** The account whose statement has this line. */
+        ClientId account();
+
+        Payment payment();
+
+        /** Counts the account's lines from 1, so a reader can tell whether it has missed one. */
+        long line();
+
+        /** The value of the account's coins after the payment, including those in escrow. */
+        long balance();
+    }
+
+    /** An account has received a payment or new coins. A payment to oneself has only this event. */
+    public record Received(Payment payment, long line, long balance) implements Posted {
+        @Override
+        public ClientId account() {
+            return payment.to();
         }
+    }
+
+    /** An account has paid another, or has retired coins. */
+    public record Sent(Payment payment, long line, long balance) implements Posted {
+        @Override
+        public ClientId account() {
+            return payment.from();
+        }
+    }
+
+    static Optional<ClientId> accountOf(String subject) {
+        return subject.length() == 2 * ClientId.BYTES
+                        && BaseEncoding.base16().lowerCase().canDecode(subject)
+                ? Optional.of(new ClientId(ByteString.fromHex(subject)))
+                : Optional.empty();
     }
 
     /** A payer signed a payment slip for a coin and spent the coin otherwise. The receiver redeemed it in time. */

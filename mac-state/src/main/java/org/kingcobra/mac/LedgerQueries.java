@@ -15,14 +15,15 @@ import org.kingcobra.bft.model.Digest;
  * The ledger's queries and their answers. Each is a linearizable read. All are immutable and thread-safe.
  *
  * <p>An account is visible to its holder, its party, services, and a mint that belongs to no party. A query that names another
- * account, or its coin or payment, is refused as {@code NOT_A_READER}. A page of all accounts omits such entries.
+ * account, or its coin or payment, is refused as {@code NOT_A_READER}. A list without an account has only the entries
+ * that the reader may see, and its cost does not depend on the others.
  */
 @API(status = API.Status.STABLE)
 public final class LedgerQueries {
     /** The most coins or participants in one query. */
     public static final int ASKED_MAX = 1_024;
 
-    /** The most payments or escrows that one query examines. */
+    /** The most payments or escrows in one page. */
     @API(status = API.Status.EXPERIMENTAL)
     public static final int PAGE_PAYMENTS = 50;
 
@@ -59,7 +60,7 @@ public final class LedgerQueries {
 
     /**
      * Asks for an account's balance, including its money in escrow, after all payments before a time. The answer is
-     * final once the group's agreed time has reached that time. If a payment that it depends on has left the ledger's
+     * final: a time that has not come is refused with {@code TIME_NOT_REACHED}, and clients wait for it. If a payment that it depends on has left the ledger's
      * state, the query is refused with {@code BEYOND_RETENTION}.
      *
      * @param account the account's key
@@ -74,9 +75,23 @@ public final class LedgerQueries {
      * @param account the account's key
      * @param after 0, or the number of the last payment that the reader has
      * @param from the time of the earliest payment to include; empty for all times
+     * @param until the exclusive end of a closed period, whose statement never changes; empty for all lines so far. Both times are
+     *     treated as in {@link BalanceAt}, except that a start beyond the retention only sets {@link Statement#hasGap}
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record StatementOf(ClientId account, long after, Optional<Instant> from) implements Query<Statement> {
+    public record StatementOf(ClientId account, long after, Optional<Instant> from, Optional<Instant> until)
+            implements Query<Statement> {
+        /**
+         * Asks for lines of the period that is still open.
+         *
+         * @param account the account's key
+         * @param after 0, or the number of the last payment that the reader has
+         * @param from the time of the earliest payment to include; empty for all times
+         */
+        public StatementOf(ClientId account, long after, Optional<Instant> from) {
+            this(account, after, from, Optional.empty());
+        }
+
         /**
          * Asks for the lines after a payment.
          *
@@ -102,8 +117,8 @@ public final class LedgerQueries {
      * A page of a statement. It has no lines once the reader has caught up.
      *
      * @param lines the lines, oldest first
-     * @param lineCount how many lines the account has ever had
-     * @param balance the value of the account's coins now, including those in escrow
+     * @param lineCount how many lines the account has ever had, now or at {@link StatementOf#until}
+     * @param balance the value of the account's coins at that same time, including those in escrow
      * @param hasGap whether a line that belongs on this page has left the ledger's state. The group's history has it
      */
     @API(status = API.Status.EXPERIMENTAL)
@@ -130,16 +145,17 @@ public final class LedgerQueries {
     /**
      * Asks for {@value #PAGE_PAYMENTS} payments of one account or of all, newest first.
      *
-     * @param account the account's key; empty for all payments, including those that only split or merge coins
+     * @param account the account's key; empty for all accounts that the reader may see. If those are a party's or the group's, the
+     *     list includes the payments that only split or merge coins
      * @param before 0 for the newest, or {@link PaymentPage#next}
      */
     @API(status = API.Status.EXPERIMENTAL)
     public record RecentPayments(Optional<ClientId> account, long before) implements Query<PaymentPage> {}
 
     /**
-     * The examined payments that the reader may see.
+     * A page of payments.
      *
-     * @param payments may be empty before the last page
+     * @param payments those that the reader may see
      * @param next where to continue; empty after the last page
      */
     @API(status = API.Status.EXPERIMENTAL)
@@ -192,9 +208,9 @@ public final class LedgerQueries {
     public record EscrowsOf(int serviceTag, long after) implements Query<EscrowPage> {}
 
     /**
-     * The examined escrows that the reader may see.
+     * A page of escrows.
      *
-     * @param escrows may be empty before the last page
+     * @param escrows those that the reader may see
      * @param next where to continue; empty after the last page
      */
     @API(status = API.Status.EXPERIMENTAL)
@@ -207,9 +223,46 @@ public final class LedgerQueries {
      * @param payer the key that receives the money on a refund
      * @param payee the key that receives the money on release
      * @param value the amount that is still locked
+     * @param reference as in the {@link Payment} that a release makes
+     * @param deadline when the ledger refunds a client's own escrow; empty if a service holds it
      */
     @API(status = API.Status.EXPERIMENTAL)
-    public record EscrowState(EscrowId id, ClientId payer, ClientId payee, long value) {}
+    public record EscrowState(
+            EscrowId id,
+            ClientId payer,
+            ClientId payee,
+            long value,
+            Optional<String> reference,
+            Optional<Instant> deadline) {}
+
+    /**
+     * Asks for the next {@value #PAGE_PAYMENTS} open escrows of an account, of all services and ascending by id. A shorter page is the last.
+     *
+     * @param account the account's key
+     * @param side the two sides are separate, so that escrows which others open for an account do not hide what holds its own money
+     * @param after empty, or the last id of the previous page
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public record EscrowsOfAccount(ClientId account, Side side, Optional<EscrowId> after)
+            implements Query<List<EscrowState>> {
+        /**
+         * Asks for the first page of the escrows that hold an account's money.
+         *
+         * @param payer the account's key
+         */
+        public EscrowsOfAccount(ClientId payer) {
+            this(payer, Side.PAYER, Optional.empty());
+        }
+    }
+
+    /** The role of an account in an escrow. */
+    @API(status = API.Status.EXPERIMENTAL)
+    public enum Side {
+        /** The escrow holds its money. */
+        PAYER,
+        /** It receives the money on release. */
+        PAYEE
+    }
 
     /** Asks for the totals of the {@link Supply}. */
     public record TotalSupply() implements Query<Supply> {}
@@ -262,6 +315,7 @@ public final class LedgerQueries {
 
     /**
      * Asks for the next {@value #PAGE_PAYMENTS} hops that the ledger keeps, oldest first and without their references.
+     * They are those of {@link RecentPayments} without an account.
      *
      * @param payment 0, {@link HopPage#next}, or the number of the last payment that the reader has
      */
@@ -269,9 +323,9 @@ public final class LedgerQueries {
     public record HopsAfter(long payment) implements Query<HopPage> {}
 
     /**
-     * The examined hops that the reader may see.
+     * A page of hops.
      *
-     * @param hops may be empty before the last page
+     * @param hops those that the reader may see
      * @param next where to continue; empty after the last page
      */
     @API(status = API.Status.EXPERIMENTAL)

@@ -26,7 +26,10 @@ enum LedgerReason implements Reason {
             "{0} is neither a permitted client nor the account of a mounted service: check the payee's id, or have it permitted with 'kingcobra govern permit'"),
     PAYEE_IS_A_LATER_KEY("this is a later key of a client: pay to that client's id, {0}"),
     KEY_IS_A_PAYEE("the new key has an account or a goods receipt, which would be lost: generate another key"),
-    ACCOUNT_IS_PRIVATE("an account is visible only to its holder and the holder's party: ask with one of their keys"),
+    ACCOUNT_IS_PRIVATE(
+            "an account is visible only to its holder and the holder's party: ask with the holder's key, or with a viewer's key of that party"),
+    ACCOUNT_HAS_NO_KEY(
+            "this account has no key, so only services can read it: use a query of the service that owns it, or read the group's history"),
     GRANT_MISSING("the service with tag {0} needs a Money.Grant to take another key's money"),
 
     // Minting

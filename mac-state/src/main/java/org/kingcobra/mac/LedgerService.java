@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
@@ -21,7 +23,7 @@ import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerCommands.Transfer;
-import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerEvents.Posted;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
@@ -29,6 +31,7 @@ import org.kingcobra.mac.LedgerQueries.CoinState;
 import org.kingcobra.mac.LedgerQueries.EscrowPage;
 import org.kingcobra.mac.LedgerQueries.EscrowState;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
+import org.kingcobra.mac.LedgerQueries.EscrowsOfAccount;
 import org.kingcobra.mac.LedgerQueries.HeldByKey;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
@@ -53,8 +56,8 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
  * <p>An instance is not thread-safe. Use it only inside a handler, or inside a check of a test.
  */
 public final class LedgerService implements StakeRegistry {
-    private static final int EVENTS_MAX = 1_000_000;
-    private static final int EVENT_BYTES_MAX = 512 << 20;
+    private static final int EVENTS_MAX = 2_000_000;
+    private static final int EVENT_BYTES_MAX = 1 << 30;
 
     private final LedgerConfiguration configuration;
     private final StatementBook statements;
@@ -78,6 +81,7 @@ public final class LedgerService implements StakeRegistry {
         ReceiptBook receipts = new ReceiptBook(service);
         defineSignedTerms(service, receipts);
         defineQueries(service);
+        defineLists(service);
         // A client cannot read the account of its later key, so it could not find what that key holds.
         service.on(
                 ReplaceKey.class,
@@ -86,11 +90,16 @@ public final class LedgerService implements StakeRegistry {
                                 && !receipts.isHolder(replace.newKey().asId()),
                         CoreStatus.PERMIT_REFUSED,
                         LedgerReason.KEY_IS_A_PAYEE.with()));
-        service.event(Received.class, Received::isVisible);
+        service.event(
+                Posted.class,
+                (subject, reader) -> LedgerEvents.accountOf(subject)
+                        .filter(accessOf(reader)::allowsInFull)
+                        .isPresent());
         service.retainEvents(EVENTS_MAX, EVENT_BYTES_MAX);
         // A spend whose hop has gone by can never succeed, so the payer may choose other coins under the same id.
         service.temporaryRefusals(LedgerStatus.COIN_IN_ESCROW, LedgerStatus.HOP_GONE_BY);
-        hops.restrictSweeps(service);
+        // A former party has paid for the coins and the statements of others. Its payments leave with the retention.
+        service.sweepNothing();
     }
 
     private void definePayments(Definition service) {
@@ -146,37 +155,41 @@ public final class LedgerService implements StakeRegistry {
                         .map(client -> coins.account(access.require(client)))
                         .map(account -> new Balance(account.free(), account.escrowed()))
                         .toList());
-        guard(
-                service,
-                BalanceAt.class,
-                (query, access) -> statements.balanceAt(query, coins.account(access.require(query.account())), hops));
-        guard(
-                service,
-                StatementOf.class,
-                (query, access) -> statements.statement(
-                        query, coins.account(access.require(query.account())), hops, access.reader()));
+        guard(service, BalanceAt.class, (query, access) -> {
+            Account account = coins.account(access.require(query.account()));
+            access.reader().requireReached(query.time());
+            return statements
+                    .closing(query.account(), account, query.time(), hops)
+                    .balance();
+        });
+        guard(service, StatementOf.class, (query, access) -> {
+            Account account = coins.account(access.require(query.account()));
+            query.until().ifPresent(access.reader()::requireReached);
+            query.from().ifPresent(access.reader()::requireReached);
+            return statements.statement(query, account, hops, access);
+        });
         guard(
                 service,
                 PaymentOf.class,
                 (query, access) -> access.show(hops.require(query.number()).payment()));
-        guard(service, RecentPayments.class, this::recent);
         guard(service, HoldingsOf.class, (query, access) -> holdings(access.require(query.holder())));
         guard(service, HoldersOf.class, (query, access) -> {
             List<CoinState> states = query.coins().stream().map(coins::state).toList();
             states.forEach(state -> state.holder().ifPresent(access::require));
             return states;
         });
-        guard(service, EscrowsOf.class, (query, access) -> {
-            List<EscrowState> examined = escrows.page(query);
-            return new EscrowPage(
-                    examined.stream()
-                            .filter(escrow -> access.allows(escrow.payer()) || access.allows(escrow.payee()))
-                            .toList(),
-                    lastIfFull(examined).map(escrow -> escrow.id().number()));
-        });
         guard(service, TrailOf.class, this::trailOf);
+    }
+
+    /** Each list is read from the reader's own index. An entry is still checked, because an account can leave its party. */
+    private void defineLists(Definition service) {
+        guard(service, RecentPayments.class, this::recent);
         guard(service, HopsAfter.class, (query, access) -> {
-            List<Hop> examined = hopsAfter(query.payment());
+            long after = query.payment();
+            List<Hop> examined = page(access.select(
+                    () -> hops.numbersAfter(after),
+                    party -> hops.numbersAfter(party, after),
+                    account -> statements.numbersAfter(account, after, hops)));
             return new HopPage(
                     examined.stream()
                             .filter(hop -> access.allows(hop.payment()))
@@ -184,11 +197,29 @@ public final class LedgerService implements StakeRegistry {
                             .toList(),
                     lastIfFull(examined).map(hop -> hop.payment().number()));
         });
+        guard(service, EscrowsOf.class, (query, access) -> {
+            List<EscrowState> examined = escrows.page(query, access);
+            return new EscrowPage(
+                    examined.stream().filter(access::allows).map(access::show).toList(),
+                    lastIfFull(examined).map(escrow -> escrow.id().number()));
+        });
+        guard(service, EscrowsOfAccount.class, (query, access) -> {
+            access.require(query.account());
+            return escrows.page(query).stream().map(access::show).toList();
+        });
     }
 
     private <Q extends Query<R>, R> void guard(
             Definition service, Class<Q> type, BiFunction<Q, AccountAccess, R> handler) {
-        service.query(type, (query, reader) -> handler.apply(query, AccountAccess.of(reader, configuration.mint())));
+        service.query(type, (query, reader) -> handler.apply(query, accessOf(reader)));
+    }
+
+    private AccountAccess accessOf(Requester reader) {
+        return new AccountAccess(reader, configuration.mint());
+    }
+
+    private List<Hop> page(Stream<Long> numbers) {
+        return numbers.limit(LedgerQueries.PAGE_PAYMENTS).map(hops::require).toList();
     }
 
     private static <T> Optional<T> lastIfFull(List<T> examined) {
@@ -197,12 +228,13 @@ public final class LedgerService implements StakeRegistry {
 
     private PaymentPage recent(RecentPayments query, AccountAccess access) {
         long before = query.before() == 0 ? Long.MAX_VALUE : query.before();
-        List<Payment> examined = query.account()
-                .map(account -> statements.numbersBefore(access.require(account), before))
-                .orElseGet(() -> hops.numbersBefore(before))
-                .limit(LedgerQueries.PAGE_PAYMENTS)
-                .map(number -> hops.require(number).payment())
-                .toList();
+        Function<ClientId, Stream<Long>> ofAccount = account -> statements.numbersBefore(account, before, hops);
+        Stream<Long> numbers = query.account()
+                .map(access::require)
+                .map(ofAccount)
+                .orElseGet(() -> access.select(
+                        () -> hops.numbersBefore(before), party -> hops.numbersBefore(party, before), ofAccount));
+        List<Payment> examined = page(numbers).stream().map(Hop::payment).toList();
         return new PaymentPage(
                 examined.stream().filter(access::allows).map(access::show).toList(),
                 lastIfFull(examined).map(Payment::number));
@@ -253,7 +285,7 @@ public final class LedgerService implements StakeRegistry {
      * @param payment 0, or the number of the last payment of the previous page
      */
     public List<Hop> hopsAfter(long payment) {
-        return hops.after(payment);
+        return page(hops.numbersAfter(payment));
     }
 
     /** The totals of minted, held, escrowed and retired value. */
@@ -261,7 +293,7 @@ public final class LedgerService implements StakeRegistry {
         return coins.supply();
     }
 
-    /** The ledger's settings, which never change. */
+    /** The ledger's first settings. The group may have changed the supply cap and the retention since. */
     public LedgerConfiguration configuration() {
         return configuration;
     }

@@ -66,7 +66,7 @@ public final class MacClient {
 
     /** Follows the payments to this client, from a position that the caller can store. Close the follower after use. */
     public EventFollower<LedgerEvents.Received> received() {
-        return EventFollower.of(client, Ledger.NAME, LedgerEvents.Received.subject(id()), LedgerEvents.Received.class);
+        return EventFollower.of(client, Ledger.NAME, LedgerEvents.Posted.subject(id()), LedgerEvents.Received.class);
     }
 
     Digest groupId() {

@@ -58,14 +58,17 @@ final class PaymentCommands {
         ClientId payee = payout.payee();
         if (payout.amount() > 0) {
             coins.requireCreditor(payee, call);
-            coins.open(payee, call);
         }
-        return payAmount(
+        return settle(
                 new CoinBook.Order(Kind.PAID, ownAccount(call), payee, payout.reference()), payout.amount(), call);
     }
 
     Payment burn(Money.Burn burn, Invocation call) {
-        return payAmount(new CoinBook.Order(Kind.RETIRED, ownAccount(call), mint, ""), burn.amount(), call);
+        return settle(new CoinBook.Order(Kind.RETIRED, ownAccount(call), mint, ""), burn.amount(), call);
+    }
+
+    private Payment settle(CoinBook.Order order, long amount, Invocation call) {
+        return call.withoutQuota(() -> payAmount(order, amount, call));
     }
 
     private Payment payAmount(CoinBook.Order order, long amount, Invocation call) {

@@ -3,14 +3,13 @@ package org.kingcobra.mac;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.mac.LedgerQueries.BalanceAt;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
@@ -18,8 +17,8 @@ import org.kingcobra.mac.LedgerQueries.StatementOf;
 /**
  * Stores the lines of each account's statement, and answers for past periods.
  *
- * <p>A line leaves with its payment, so a statement can have gaps anywhere. Each line therefore names the line before
- * it, and each account names its newest line. That shows exactly whether an answer lacks a line.
+ * <p>An account's lines are sorted by time, so no query searches the payments of others. A line leaves with its payment. Each line
+ * names the line before it, and each account names its newest line. That shows exactly whether an answer lacks a line.
  */
 final class StatementBook {
     /** A line's number within its statement, and the number and time of its payment. */
@@ -31,9 +30,13 @@ final class StatementBook {
         }
     }
 
-    private record LineKey(ClientId account, long payment) {}
+    /** Times never decrease, so this is also the order of the payments' numbers. */
+    private record LineKey(ClientId account, Instant time, long payment) {}
 
     private record Line(Position previous, long balance) {}
+
+    /** The last line of a period, and the balance after it. */
+    record Closing(Position last, long balance) {}
 
     private final ServiceMap<LineKey, Line> lines;
 
@@ -43,56 +46,74 @@ final class StatementBook {
 
     /** Adds the line of a payment whose coins have moved, and returns the account that ends with it. */
     Account addLine(ClientId key, Account account, Payment payment) {
-        lines.put(new LineKey(key, payment.number()), new Line(account.newest(), account.total()));
+        lines.put(new LineKey(key, payment.time(), payment.number()), new Line(account.newest(), account.total()));
         return account.at(new Position(account.newest().line + 1, payment.number(), payment.time()));
     }
 
     void removeLines(Payment payment) {
-        payment.accounts().forEach(key -> lines.remove(new LineKey(key, payment.number())));
+        payment.accounts().forEach(key -> lines.remove(new LineKey(key, payment.time(), payment.number())));
     }
 
-    Statement statement(StatementOf query, Account account, HopLog hops, Requester reader) {
+    Statement statement(StatementOf query, Account account, HopLog hops, AccountAccess access) {
         Instant from = query.from().orElse(Instant.EPOCH);
+        Closing end = query.until()
+                .map(until -> closing(query.account(), account, until, hops))
+                .orElseGet(() -> new Closing(account.newest(), account.total()));
         List<StatementLine> page = new ArrayList<>();
         boolean hasGap = false;
         long last = query.after();
-        for (var entry : linesAfter(query.account(), Math.max(last, hops.lastNumberBefore(from)))
+        for (var entry : after(query.account(), last, hops)
+                .from(new LineKey(query.account(), from, 0))
+                .upTo(new LineKey(query.account(), end.last.time, end.last.payment))
+                .entries()
                 .limit(LedgerQueries.PAGE_PAYMENTS)
                 .toList()) {
             Line line = entry.getValue();
             hasGap |= !line.previous.precedes(last, from);
             last = entry.getKey().payment;
             page.add(new StatementLine(
-                    line.previous.line + 1, hops.require(last).payment().shownTo(reader), line.balance));
+                    line.previous.line + 1, access.show(hops.require(last).payment()), line.balance));
         }
-        hasGap |= page.size() < LedgerQueries.PAGE_PAYMENTS && !account.newest().precedes(last, from);
-        return new Statement(page, account.newest().line, account.total(), hasGap);
+        hasGap |= page.size() < LedgerQueries.PAGE_PAYMENTS && !end.last.precedes(last, from);
+        return new Statement(page, end.last.line, end.balance, hasGap);
     }
 
     /** The first line from that time on gives the balance before it, provided that no line lies between them. */
-    long balanceAt(BalanceAt query, Account account, HopLog hops) {
-        if (account.newest().precedes(0, query.time())) {
-            return account.total();
+    Closing closing(ClientId key, Account account, Instant time, HopLog hops) {
+        if (account.newest().precedes(0, time)) {
+            return new Closing(account.newest(), account.total());
         }
-        return linesAfter(query.account(), hops.lastNumberBefore(query.time()))
-                .findFirst()
-                .filter(first -> first.getValue().previous.precedes(0, query.time()))
-                .map(first -> first.getValue().balance
-                        - hops.require(first.getKey().payment).payment().effectOn(query.account()))
+        return lines.withPrefix(key)
+                .from(new LineKey(key, time, 0))
+                .first()
+                .filter(first -> first.getValue().previous.precedes(0, time))
+                .map(first -> new Closing(
+                        first.getValue().previous,
+                        first.getValue().balance
+                                - hops.require(first.getKey().payment).payment().effectOn(key)))
                 .orElseThrow(() ->
                         new RefusedException(LedgerStatus.BEYOND_RETENTION, LedgerReason.READ_THE_HISTORY.with()));
     }
 
+    /** The numbers of an account's stored payments, oldest first. */
+    Stream<Long> numbersAfter(ClientId key, long payment, HopLog hops) {
+        return after(key, payment, hops).keys().map(LineKey::payment);
+    }
+
     /** The numbers of an account's stored payments, newest first. */
-    Stream<Long> numbersBefore(ClientId key, long payment) {
-        return lines.withPrefix(key)
-                .before(new LineKey(key, payment))
-                .reversed()
-                .keys()
+    Stream<Long> numbersBefore(ClientId key, long payment, HopLog hops) {
+        return keyOf(key, payment, hops).stream()
+                .flatMap(end -> lines.withPrefix(key).before(end).reversed().keys())
                 .map(LineKey::payment);
     }
 
-    private Stream<Map.Entry<LineKey, Line>> linesAfter(ClientId key, long payment) {
-        return lines.withPrefix(key).after(new LineKey(key, payment)).entries();
+    private MapRange<LineKey, Line> after(ClientId key, long payment, HopLog hops) {
+        MapRange<LineKey, Line> all = lines.withPrefix(key);
+        return keyOf(key, payment, hops).map(all::after).orElse(all);
+    }
+
+    /** The place of any number among an account's lines; empty if it precedes all stored payments. */
+    private static Optional<LineKey> keyOf(ClientId key, long payment, HopLog hops) {
+        return hops.timeUpTo(payment).map(time -> new LineKey(key, time, payment));
     }
 }

@@ -67,8 +67,8 @@ class MacClientTest {
     void onlyThePayeeFollowsItsPaymentsAndResumesWhereItStopped() throws InterruptedException {
         try (EventFollower<Received> first = bob.received();
                 EventFollower<Received> restarted = bob.received();
-                EventFollower<Received> outsider =
-                        EventFollower.of(alice.client(), Ledger.NAME, Received.subject(BOB.id()), Received.class)) {
+                EventFollower<Received> outsider = EventFollower.of(
+                        alice.client(), Ledger.NAME, LedgerEvents.Posted.subject(BOB.id()), Received.class)) {
             first.seekToOldest();
             restarted.seek(first.next().position());
             cast.viaShop(BOB, new Hold(CAROL.id(), 1)); // Change is no income.

@@ -172,7 +172,9 @@ class PrivacyTest {
     void onlyThePayeeAndItsPartyHearOfAPayment() {
         List<Identity> hearers = new ArrayList<>();
         for (Identity reader : List.of(CAROL, ALICE, DAN, EVE, BOB, MINT)) {
-            cast.harness.client(reader).on(Received.class, Received.subject(CAROL.id()), event -> hearers.add(reader));
+            cast.harness
+                    .client(reader)
+                    .on(Received.class, LedgerEvents.Posted.subject(CAROL.id()), event -> hearers.add(reader));
         }
         cast.fund(CAROL, 1);
         assertEquals(List.of(CAROL, ALICE), hearers);

@@ -4,6 +4,7 @@ import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import org.kingcobra.bft.Answer;
@@ -13,6 +14,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.admin.Describe;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.internal.util.text.DurationText;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
 
@@ -56,6 +58,19 @@ public record ChangeSetting(String name, String value) {
             }
             return value;
         };
+    }
+
+    /** A parser for a setting that is a positive duration up to {@code max}, such as {@code 90d}, {@code 12h}, {@code 5m} or {@code 30s}. */
+    public static Function<String, Duration> duration(Duration max) {
+        return text -> DurationText.parse(text)
+                .filter(value -> !value.isZero() && value.compareTo(max) <= 0)
+                .orElseThrow(() -> new RefusedException(
+                        CoreStatus.MALFORMED_COMMAND, CoreReason.SETTING_IS_NO_DURATION.with(textOf(max))));
+    }
+
+    /** The text that {@link #duration} reads as this duration, without its fraction of a millisecond. */
+    public static String textOf(Duration duration) {
+        return DurationText.of(duration);
     }
 
     /** The request to one service, for {@code GroupAuthority.proposeRequest}. */

@@ -27,6 +27,7 @@ import org.kingcobra.bft.admin.ClientRequests.PermitPage;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.archive.backup.GroupRecord;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.util.text.DurationText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.bft.service.Services;
@@ -81,7 +82,7 @@ public final class StandardServices {
 
         List<String> settingNames() {
             return switch (this) {
-                case LEDGER -> List.of(SUPPLY_CAP);
+                case LEDGER -> List.of(SUPPLY_CAP, Ledger.RETENTION_SETTING);
                 case COURT -> List.of(ROLL, BOND, FEE_PER_SEAT, RESPONSE_SECONDS);
                 default -> List.of();
             };
@@ -90,11 +91,7 @@ public final class StandardServices {
         Mount mount(Map<String, String> settings) throws UsageException {
             ClientId authority = ClientId.AUTHORITY;
             return switch (this) {
-                case LEDGER ->
-                    setting(
-                            settings,
-                            SUPPLY_CAP,
-                            cap -> Ledger.mount(LedgerConfiguration.defaults(authority, Long.parseLong(cap))));
+                case LEDGER -> Ledger.mount(ledgerConfiguration(settings, authority));
                 case FUSION -> FusionService.MOUNT;
                 case MARKET -> MarketService.mount(authority);
                 case COURT -> Court.mount(courtRules(settings, authority));
@@ -141,9 +138,11 @@ public final class StandardServices {
 
     /** The settings of a new group with this first roll. The group's authority mints, and governs market and court. */
     public static Map<String, String> settings(List<ClientId> arbiters) {
+        LedgerConfiguration ledger = LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000_000L);
         CourtRules court = CourtRules.defaults(ClientId.AUTHORITY, List.of());
         return ImmutableMap.<String, String>builder()
-                .put(SUPPLY_CAP, "1000000000000")
+                .put(SUPPLY_CAP, Long.toString(ledger.supplyCap()))
+                .put(Ledger.RETENTION_SETTING, DurationText.of(ledger.retention()))
                 .put(ROLL, arbiters.stream().map(ClientId::toHex).collect(Collectors.joining(" ")))
                 .put(BOND, Long.toString(court.bond()))
                 .put(FEE_PER_SEAT, Long.toString(court.feePerSeat()))
@@ -226,6 +225,17 @@ public final class StandardServices {
         }
         mounts.add(requestIds(settings));
         return List.copyOf(mounts);
+    }
+
+    private static LedgerConfiguration ledgerConfiguration(Map<String, String> settings, ClientId authority)
+            throws UsageException {
+        LedgerConfiguration capped =
+                setting(settings, SUPPLY_CAP, cap -> LedgerConfiguration.defaults(authority, Long.parseLong(cap)));
+        return setting(
+                settings,
+                Ledger.RETENTION_SETTING,
+                text -> capped.withRetention(DurationText.parse(text)
+                        .orElseThrow(() -> new IllegalArgumentException("expected a duration such as 400d"))));
     }
 
     private static CourtRules courtRules(Map<String, String> settings, ClientId authority) throws UsageException {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.cli.DurationText;
+import org.kingcobra.bft.internal.util.text.DurationText;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.fuse.RoundBuffer.Repeated;

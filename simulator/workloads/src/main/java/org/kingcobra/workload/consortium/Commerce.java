@@ -31,6 +31,7 @@ import org.kingcobra.court.CourtRules;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerEvents;
 import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerService;
@@ -214,7 +215,7 @@ final class Commerce {
 
     /** No event has a later key as its subject, so a follower of that key must not be left waiting. */
     private void followPayments(ClientId laterKey) {
-        String topic = NamedRequest.topic(Received.class, Received.subject(laterKey));
+        String topic = NamedRequest.topic(Received.class, LedgerEvents.Posted.subject(laterKey));
         ReadEvents read = new ReadEvents(ReadEvents.Start.OLDEST, ReadEvents.Position.START, List.of(topic));
         NamedRequest query = new NamedRequest(
                 ReadEvents.nameFor(Ledger.NAME),

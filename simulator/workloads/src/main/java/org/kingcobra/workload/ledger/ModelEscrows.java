@@ -186,7 +186,8 @@ final class ModelEscrows {
     void follow(List<EscrowState> actual, long nowMicros, long nextDueMicros) {
         List<EscrowState> expected = new ArrayList<>();
         new TreeMap<>(open).forEach((id, escrow) -> {
-            EscrowState state = new EscrowState(id, escrow.payer, escrow.payee(), escrow.left);
+            EscrowState state =
+                    new EscrowState(id, escrow.payer, escrow.payee(), escrow.left, Optional.of(""), Optional.empty());
             if (escrow.deadlineMicros <= nowMicros
                     && (escrow.deadlineMicros < nextDueMicros || !actual.contains(state))) {
                 close(id);

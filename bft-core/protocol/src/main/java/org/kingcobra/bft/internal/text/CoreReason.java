@@ -97,6 +97,7 @@ public enum CoreReason implements Reason {
     NO_SUCH_SETTING("the service has no such setting: choose one of {0}"),
     SETTING_TOO_LONG("the value is too long: use at most {0} characters"),
     SETTING_REJECTED("the service rejects this value of {0}: use a value like '{1}'"),
+    SETTING_IS_NO_DURATION("expected a positive duration of at most {0}, with the unit d, h, m or s, such as 90d"),
     SETTING_OUT_OF_RANGE("the service rejects this value: use a whole number from {0} to {1}"),
     UNKNOWN_SETTING("no service has a changeable setting of this name: check its spelling, and the mounted services"),
     SETTING_NEEDS_PROPOSAL("several keys govern this group, so its replicas cannot change a setting:"

@@ -1,4 +1,4 @@
-package org.kingcobra.cli;
+package org.kingcobra.bft.internal.util.text;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -13,6 +13,7 @@ class DurationTextTest {
     @CsvSource({"500ms, PT0.5S", "0.0s, PT0S", "30s, PT30S", "5m, PT5M", "1.5h, PT90M", "999999999d, P999999999D"})
     void eachUnitHasItsStandardMeaning(String text, Duration expected) {
         assertEquals(Optional.of(expected), DurationText.parse(text));
+        assertEquals(Optional.of(expected), DurationText.parse(DurationText.of(expected)));
     }
 
     @ParameterizedTest
