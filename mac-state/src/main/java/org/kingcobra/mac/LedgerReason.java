@@ -21,7 +21,7 @@ enum LedgerReason implements Reason {
     READ_THE_HISTORY(
             "the ledger no longer keeps the account's next payment: ask for a later time, or export the group's history"),
     ESCROW_VALUE("the escrow holds {0}"),
-    PAYEE_NOT_SERVED("the receiver could not spend the money: it must be permitted again first"),
+    PAYEE_NOT_SERVED("the receiver could not spend the money: it must be permitted again first, and not as a viewer"),
     PAYEE_NOT_LISTED(
             "{0} is neither a permitted client nor the account of a mounted service: check the payee's id, or have it permitted with 'kingcobra govern permit'"),
     PAYEE_IS_A_LATER_KEY("this is a later key of a client: pay to that client's id, {0}"),

@@ -69,7 +69,7 @@ public final class ClientRequests {
     }
 
     /**
-     * From a party: stop serving one of its clients, which keeps all that it owns, and is no registrar any more.
+     * From a party: stop serving one of its clients, which keeps all that it owns, and is no registrar or viewer any more.
      * A recovery registrar may send it for a customer.
      * If a party names another party's client, this proposes a ban.
      */
@@ -102,7 +102,7 @@ public final class ClientRequests {
         }
     }
 
-    /** From a party: make one of its permitted clients a registrar, a customer or an ordinary client. */
+    /** From a party: make one of its permitted clients a registrar, a viewer, a customer or an ordinary client. */
     public record AssignRole(ClientId client, Permit.Role role) implements Command<Done> {}
 
     /**
@@ -116,7 +116,7 @@ public final class ClientRequests {
 
     /**
      * Asks for the bytes that clients store in all services, and for their limits: the allowance, or else the party's share. The answer
-     * has the order of the clients. It is refused as {@link CoreStatus#NOT_A_READER} unless the reader is each client or its party.
+     * has the order of the clients. It is refused as {@link CoreStatus#NOT_A_READER} unless the reader is each client, its party or a viewer of that party.
      *
      * @param clients at most 128
      */
@@ -133,11 +133,11 @@ public final class ClientRequests {
     /** Asks for the id of the client whose current or former key this is. Any other key is its own id. */
     public record ClientOf(ClientKey key) implements Query<ClientId> {}
 
-    /** Asks for a client's record. It is empty unless the reader is that client, its party or a registrar of its party. */
+    /** Asks for a client's record. It is empty unless the reader is that client, its party, or a registrar or viewer of its party. */
     public record PermitOf(ClientId client) implements Query<Optional<Permit>> {}
 
     /**
-     * From a party: asks for its clients, including revoked ones.
+     * From a party or its viewer: asks for its clients, including revoked ones.
      *
      * @param after empty at first, and then {@link PermitPage#next}
      */

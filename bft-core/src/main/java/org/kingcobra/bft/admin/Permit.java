@@ -39,7 +39,7 @@ public record Permit(
         UNLISTED
     }
 
-    /** The relation of a client to its party. No role approves proposals, or reads another client's data. */
+    /** The relation of a client to its party. No role approves proposals, and only a viewer reads another client's data. */
     public enum Role {
         /** A registrar has permitted it, so it may be anybody. It has its party's storage allowance for customers. */
         CUSTOMER,
@@ -48,7 +48,12 @@ public record Permit(
         /** It adds customers. */
         REGISTRAR,
         /** It also revokes and reinstates customers, and replaces their lost keys. */
-        RECOVERY_REGISTRAR
+        RECOVERY_REGISTRAR,
+        /**
+         * It reads what its party's own key reads, and the group refuses all its commands. Services treat it as a revoked client, so
+         * it can neither be paid nor be given a task.
+         */
+        VIEWER
     }
 
     /** Whether a client's key can be replaced without that key. */
@@ -71,7 +76,7 @@ public record Permit(
 
     /** Whether the client may add customers. */
     public boolean isRegistrar() {
-        return role.compareTo(Role.REGISTRAR) >= 0;
+        return role == Role.REGISTRAR || role == Role.RECOVERY_REGISTRAR;
     }
 
     /** A copy with another state and role. */

@@ -28,6 +28,7 @@ import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.storage.state.WorkMeter;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.util.wire.Leaf;
 import org.kingcobra.bft.internal.util.wire.PublishedEvent;
 import org.kingcobra.bft.internal.util.wire.RecallProto;
@@ -261,10 +262,11 @@ final class BatchExecution {
         Ordered command = new Ordered(
                 sequence, commandIndex++, id, operation.payload(), timeBefore, new Origin(envelope.bytes(), index));
         int mark = env.journal().mark();
-        Optional<Reply> untimely =
-                envelope.refusalAt(timeBefore).filter(refusal -> CoreCommands.hasDeadline(operation));
-        Transition transition = untimely.isPresent()
-                ? new Transition(untimely.get(), List.of())
+        Optional<Reply> refused = envelope.refusalAt(timeBefore)
+                .filter(refusal -> CoreCommands.hasDeadline(operation))
+                .or(() -> refusalOfViewer(envelope.client(), id.client(), operation));
+        Transition transition = refused.isPresent()
+                ? new Transition(refused.get(), List.of())
                 : runGuarded(command, operation.service());
         Reply reply = bounded(transition.reply());
         if (reply.effective()) {
@@ -280,6 +282,14 @@ final class BatchExecution {
         }
         env.journal().commit();
         return reply;
+    }
+
+    /** A viewer can only read, both as the signer of an operation and as the portal that sends it. */
+    private Optional<Reply> refusalOfViewer(ClientId sender, ClientId signer, RequestedOperation operation) {
+        PartyKeys parties = env.state().parties;
+        return (parties.isViewer(sender) || parties.isViewer(signer)) && !CoreCommands.onlyReads(operation)
+                ? Optional.of(Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED, CoreReason.READ_ONLY_KEY.with()))
+                : Optional.empty();
     }
 
     private Transition runGuarded(Ordered signed, int tag) {

@@ -95,7 +95,8 @@ final class PermitService {
                                     || hasRole(reader, permit.party(), Role.REGISTRAR)));
             service.query(StorageOf.class, this::storageOf);
             service.query(ListPermits.class, (list, reader) -> {
-                String party = governedParty(reader);
+                requireRight(state.parties.viewsParty(reader.client()), CoreReason.PARTY_KEYS_ONLY);
+                String party = reader.party().orElse("");
                 return permits.scan(list.after(), permit -> isOf(party, permit));
             });
         }
@@ -206,9 +207,9 @@ final class PermitService {
         }
     }
 
-    /** A registrar loses its role, and a customer stays one. */
+    /** A registrar or a viewer loses its role, and a customer stays one. */
     private static Permit ended(Permit old, State end) {
-        return old.with(end, old.isRegistrar() ? Role.CLIENT : old.role());
+        return old.with(end, old.isCustomer() ? Role.CUSTOMER : Role.CLIENT);
     }
 
     private void assignRole(AssignRole request, Invocation call) {
@@ -328,7 +329,8 @@ final class PermitService {
 
     private boolean hasRole(Requester sender, String party, Role least) {
         Permit own = recordOf(sender.client());
-        return governs(sender, party) || (isOf(party, own) && own.role().compareTo(least) >= 0 && !hasLeft(party));
+        boolean hasIt = own.role() == least || own.role() == Role.RECOVERY_REGISTRAR;
+        return governs(sender, party) || (isOf(party, own) && hasIt && !hasLeft(party));
     }
 
     /** A single owner has left once the group has parties. */

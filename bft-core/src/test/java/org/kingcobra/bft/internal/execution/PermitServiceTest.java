@@ -8,6 +8,7 @@ import static org.kingcobra.bft.testing.ServiceHarness.identity;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
@@ -64,6 +67,10 @@ class PermitServiceTest {
 
     record Views(ClientId other) implements Query<Boolean> {}
 
+    record Counted(long count) {}
+
+    record ShowStanding(ClientId other) implements Command<List<Boolean>> {}
+
     record Nested(ReplaceKey inner) implements Command<Answer.Done> {}
 
     private static final Mount COUNTS = Services.mount("counts", service -> {
@@ -71,8 +78,12 @@ class PermitServiceTest {
         service.command(Count.class, (count, call) -> {
             long next = counts.get(call.client()).orElse(0L) + 1;
             counts.put(call.client(), next);
+            call.publish(call.client().toHex(), new Counted(next));
             return next;
         });
+        service.event(Counted.class, (subject, reader) -> reader.mayView(new ClientId(ByteString.fromHex(subject))));
+        service.command(
+                ShowStanding.class, (show, call) -> List.of(call.isRevoked(show.other()), call.isServed(show.other())));
         service.query(Views.class, (views, reader) -> reader.mayView(views.other()));
         service.command(Nested.class, (nested, call) -> call.call(nested.inner()));
         return counts;
@@ -142,6 +153,98 @@ class PermitServiceTest {
             assertRefused(CoreReason.KEY_REPLACED, "bolt", consent(old, "bolt"));
             assertRefused(CoreReason.KEY_NOT_NEW, "third", replacing("ada", old));
         }
+    }
+
+    @Test
+    void aViewerReadsWhatItsPartyReads() {
+        appoint("desk", Role.VIEWER);
+        call("bolt", consent("bob", "bolt"));
+        for (ClientId other : List.of(id("ada"), id("acme"), id("bob"), id("bolt"), id("nobody"), ClientId.AUTHORITY)) {
+            assertEquals(call("acme", new Views(other)), call("desk", new Views(other)));
+            assertEquals(call("acme", new PermitOf(other)), call("desk", new PermitOf(other)));
+        }
+        assertThrows(MoreApprovalsNeededException.class, () -> as("acme").revoke(id("bob")));
+        assertEquals(as("acme").permits().toList(), as("desk").permits().toList());
+        assertEquals(as("acme").proposals(), as("desk").proposals());
+        assertEquals(3, as("desk").usage().size());
+        Reply ordered = group.executeTogether(
+                        identity("desk"),
+                        CoreCommands.TAG,
+                        List.of(CoreCommands.read(NamedRequest.TAG, NamedRequest.payloadOf(new Views(id("ada"))))))
+                .get(0);
+        assertTrue(NamedRequest.answer(new Views(id("ada")), ordered).orThrow());
+    }
+
+    @Test
+    void aViewerChangesNothing() {
+        appoint("desk", Role.VIEWER);
+        for (Request<?> command : List.of(new Count(), replacing("desk", "next"), consent("eve", "acme"))) {
+            assertRefused(CoreReason.READ_ONLY_KEY, "desk", command);
+        }
+        Client desk = group.client("desk");
+        for (Executable attempt : List.<Executable>of(
+                () -> RequestIds.call(desk, "first", new Count()),
+                () -> desk.as(identity("ada")).call(new Count()),
+                () -> group.client("ada").as(identity("desk")).call(new Count()))) {
+            assertTrue(
+                    assertThrows(RefusedException.class, attempt).getMessage().contains("can only read"));
+        }
+        assertTrue(group.client("ada").as(identity("desk")).call(new Views(id("ada"))));
+        assertFalse(desk.as(identity("ada")).call(new Views(id("acme"))));
+        assertEquals(List.of(true, false), call("ada", new ShowStanding(id("desk"))));
+        assertEquals(1, call("ada", new Count()));
+    }
+
+    @Test
+    void onlyItsPartyManagesAViewer() {
+        appoint("desk", Role.VIEWER);
+        appoint("office", Role.RECOVERY_REGISTRAR);
+        for (String sender : List.of("office", "ada")) {
+            assertRefused(CoreStatus.NOT_THE_AUTHORITY, sender, new AssignRole(id(sender), Role.VIEWER));
+            assertRefused(CoreStatus.NOT_THE_AUTHORITY, sender, new RevokeClient(id("desk")));
+            assertRefused(CoreStatus.NOT_THE_AUTHORITY, sender, replacing("desk", "thief"));
+        }
+        assertRefused(CoreReason.CLIENT_NOT_LISTED, "bolt", new AssignRole(id("ada"), Role.VIEWER));
+        call("acme", replacing("desk", "next"));
+        assertTrue(call("next", new Views(id("ada"))));
+    }
+
+    @Test
+    void aDemotedOrRevokedViewerLosesItsViewAtOnce() {
+        appoint("desk", Role.VIEWER);
+        List<Counted> heard = new ArrayList<>();
+        var unused = group.client("desk").on(Counted.class, id("ada").toHex(), heard::add);
+        call("ada", new Count());
+        call("acme", new AssignRole(id("desk"), Role.CLIENT));
+        call("ada", new Count());
+        assertFalse(call("desk", new Views(id("ada"))));
+
+        call("acme", new AssignRole(id("desk"), Role.VIEWER));
+        call("acme", new RevokeClient(id("desk")));
+        call("ada", new Count());
+        call("acme", consent("desk", "acme"));
+        call("ada", new Count());
+        assertFalse(call("desk", new Views(id("ada"))));
+        assertEquals(List.of(new Counted(1)), heard);
+    }
+
+    @Test
+    void aViewerOfOneOwnerReadsAllUntilTheGroupHasParties() {
+        Genesis plain = ServiceHarness.genesis();
+        group = ServiceHarness.observed(
+                new Genesis(plain.nonce(), plain.replicas(), List.of(id("owner")), 1),
+                List.of(identity("owner")),
+                List.of(COUNTS),
+                new ServiceHarness.Observer() {});
+        as("owner").permit(identity("desk"));
+        call("owner", new AssignRole(id("desk"), Role.VIEWER));
+        assertTrue(call("desk", new Views(id("ada"))) && call("desk", new Views(ClientId.AUTHORITY)));
+        as("owner")
+                .transferTo(
+                        Authority.ofParties(Map.of("acme", id("acme")), 1),
+                        GroupAuthority.proveKey(groupId(), identity("acme")));
+        assertFalse(call("desk", new Views(id("ada"))) || call("desk", new Views(ClientId.AUTHORITY)));
+        assertRefused(CoreReason.READ_ONLY_KEY, "desk", new Count());
     }
 
     @Test

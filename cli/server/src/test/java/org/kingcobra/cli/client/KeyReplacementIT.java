@@ -70,6 +70,10 @@ class KeyReplacementIT {
             run(0, "client --as tablet --receipt ~/paid.cbor send 2 desk");
             expect(0, "client query mac.BalancesOf {\"participants\":[\"tablet\"]}", "\"value\":\"7\"");
             expect(1, "client --as desk verdicts 1", "partial view");
+            run(0, "client call clients.AssignRole {\"client\":\"desk\",\"role\":\"VIEWER\"}");
+            expect(0, "client --as desk query mac.BalancesOf {\"participants\":[\"tablet\"]}", "\"value\":\"7\"");
+            expect(0, "govern --as desk clients", "desk: permitted, viewer");
+            expect(1, "client --as desk send 1 tablet", "can only read");
         }
         String receipt = run(0, "verify ~/paid.cbor");
         assertTrue(receipt.matches("(?s).*The key tablet of.*ada paid desk 2.*the client's first key.*"), receipt);

@@ -291,13 +291,14 @@ final class Reexecution implements Check, Order {
                 expect(services.core().notServed(), envelope, index, actual);
                 return Optional.empty();
             }
-            Optional<CoreModel.Prediction> untimely = services.core()
+            Optional<CoreModel.Prediction> refusal = services.core()
                     .untimely(
                             envelope.deadlineMicros(),
                             operation,
-                            services.clock().nowMicros());
-            if (untimely.isPresent()) {
-                expect(untimely.get(), envelope, index, actual);
+                            services.clock().nowMicros())
+                    .or(() -> services.core().readOnly(envelope.client(), operation));
+            if (refusal.isPresent()) {
+                expect(refusal.get(), envelope, index, actual);
                 return Optional.empty();
             }
             if (operation.service() == CoreCommands.TAG) {

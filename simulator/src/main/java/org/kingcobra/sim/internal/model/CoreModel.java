@@ -201,6 +201,13 @@ public final class CoreModel {
         return refused(CoreRefusal.CLIENT_IS_NOT_SERVED);
     }
 
+    /** The refusal of a viewer's operation that is no question. */
+    public Optional<Prediction> readOnly(ClientId key, RequestedOperation operation) {
+        return permits().refusesViewer(key, operation)
+                ? Optional.of(refused(CoreRefusal.COMMAND_OF_A_VIEWER))
+                : Optional.empty();
+    }
+
     /** The refusal of a service's or the authority's command, unless its deadline lies within the next ten minutes. */
     public Optional<Prediction> untimely(long deadlineMicros, RequestedOperation operation, long nowMicros) {
         if (operation.service() == CoreCommands.TAG

@@ -5,6 +5,7 @@ import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,10 @@ import org.kingcobra.bft.admin.Permit;
 import org.kingcobra.bft.admin.Permit.KeyRecovery;
 import org.kingcobra.bft.admin.Permit.Role;
 import org.kingcobra.bft.admin.Permit.State;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
+import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
+import org.kingcobra.bft.internal.util.wire.CoreCommandProto.CommandCase;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -56,6 +60,16 @@ public final class ModelPermits {
             PermitOf.class,
             ListPermits.class);
 
+    private static final Set<CommandCase> QUESTIONS = EnumSet.of(
+            CommandCase.READ,
+            CommandCase.RECALL,
+            CommandCase.MEMBERSHIP_STATUS,
+            CommandCase.LINKS_AFTER,
+            CommandCase.FAULT_RECORD,
+            CommandCase.EVIDENCE_OF,
+            CommandCase.PROPOSALS_AFTER,
+            CommandCase.PARTY_USAGE,
+            CommandCase.ERASURE);
     private static final int LISTED_MAX = 128;
 
     private final SignatureCheck signatures;
@@ -156,6 +170,26 @@ public final class ModelPermits {
         return partyOf(key).filter(party -> isCurrent(key));
     }
 
+    /** Whether the group refuses the commands of a key's client because of its role. */
+    public boolean isViewer(ClientId key) {
+        return recordOf(key).role() == Role.VIEWER && !governs(keyOf(key));
+    }
+
+    /** Whether the group refuses this operation because a viewer signs or sends it. */
+    public boolean refusesViewer(ClientId key, RequestedOperation operation) {
+        return isViewer(key)
+                && (operation.service() != CoreCommands.TAG
+                        || !QUESTIONS.contains(
+                                CoreModel.parse(operation.payload()).getCommandCase()));
+    }
+
+    /** The party whose data a key reads. One owner has an empty name. */
+    public Optional<String> viewedBy(ClientId key) {
+        return governs(key)
+                ? Optional.of(governedBy(key))
+                : Optional.of(recordOf(key).party()).filter(party -> isViewer(key) && !hasLeft(party));
+    }
+
     private boolean hasLeft(String party) {
         return party.isEmpty() ? !newest.parties().isEmpty() : !newest.parties().containsValue(party);
     }
@@ -220,10 +254,12 @@ public final class ModelPermits {
         } else if (request instanceof PermitOf query) {
             return encode(query, find(query.client()).filter(permit -> sees(sender, permit)));
         } else if (request instanceof ListPermits list) {
-            return encode(list, page(sender, list.after(), any -> true));
+            return encode(list, page(viewedBy(sender).orElseGet(() -> governedBy(sender)), list.after(), any -> true));
         } else if (request instanceof DropPermits drop) {
             PermitPage dropped = page(
-                    sender, drop.after(), each -> each.batch() >= drop.sinceBatch() && afterDrop(each) != each.state());
+                    governedBy(sender),
+                    drop.after(),
+                    each -> each.batch() >= drop.sinceBatch() && afterDrop(each) != each.state());
             dropped.permits()
                     .forEach(each -> change(each, afterDrop(each), roleAfterEnd(each), each.issuer(), each.batch()));
             return encode(drop, dropped);
@@ -343,9 +379,9 @@ public final class ModelPermits {
         }
     }
 
-    private PermitPage page(ClientId sender, Optional<ClientId> named, Predicate<Permit> filter) {
+    private PermitPage page(String party, Optional<ClientId> named, Predicate<Permit> filter) {
         Optional<ClientId> after = named.map(this::clientOf);
-        List<Permit> found = of(governedBy(sender)).stream()
+        List<Permit> found = of(party).stream()
                 .filter(each -> after.isEmpty() || each.client().compareTo(after.get()) > 0)
                 .filter(filter)
                 .limit(LISTED_MAX)
@@ -373,8 +409,9 @@ public final class ModelPermits {
     private boolean sees(ClientId reader, Permit permit) {
         return clientOf(reader).equals(permit.client())
                 || hasRole(reader, permit.party(), Role.REGISTRAR)
-                || (governs(reader)
-                        && (governedBy(reader).isEmpty() || partyOf(reader).equals(ownerOf(permit.client()))));
+                || viewedBy(reader)
+                        .filter(party -> party.isEmpty() || party.equals(permit.party()))
+                        .isPresent();
     }
 
     private boolean manages(ClientId sender, Permit client) {
@@ -385,7 +422,10 @@ public final class ModelPermits {
     private boolean hasRole(ClientId sender, String party, Role least) {
         Permit own = recordOf(sender);
         return (governs(sender) && governedBy(sender).equals(party))
-                || (isOf(party, own) && own.role().compareTo(least) >= 0 && !hasLeft(party));
+                || (isOf(party, own)
+                        && own.role() != Role.VIEWER
+                        && own.role().compareTo(least) >= 0
+                        && !hasLeft(party));
     }
 
     private boolean governs(ClientId key) {

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
@@ -586,7 +587,7 @@ final class ConsortiumOracle {
                     judgeUser(envelope, i, given.get(i));
                 } else {
                     Reply actual = given.get(i);
-                    compare(journal.atomically(() -> expect(operation, call, actual)), actual, operation, call);
+                    compare(expectOf(envelope, operation, call, actual), actual, operation, call);
                     least += given.get(i).effective() ? 0 : EnvelopeWork.REFUSAL_STEPS;
                     // Parsing a core command costs at least a step for each byte of its first 64 KiB.
                     least += operation.service() == CoreCommands.TAG
@@ -596,6 +597,13 @@ final class ConsortiumOracle {
                 }
             }
             judgeWork(envelope, least + model.leastSteps(), given.size());
+        }
+
+        private Reply expectOf(Envelope envelope, RequestedOperation operation, ModelCall call, Reply actual) {
+            return Stream.of(envelope.client(), call.key())
+                            .anyMatch(key -> parties.permits.refusesViewer(key, operation))
+                    ? Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED)
+                    : journal.atomically(() -> expect(operation, call, actual));
         }
 
         private void judgeUser(Envelope envelope, int index, Reply actual) {
@@ -609,11 +617,7 @@ final class ConsortiumOracle {
                 record(envelope, index, actual);
             } else {
                 journal.put(replies, signed.id(), actual);
-                compare(
-                        journal.atomically(() -> expect(signed.command(), call, actual)),
-                        actual,
-                        signed.command(),
-                        call);
+                compare(expectOf(envelope, signed.command(), call, actual), actual, signed.command(), call);
                 calls.add(new HistoryReplay.Call(
                         signed.id(), parties.requester(signed.id().client()), nowMicros, signed.command(), actual));
             }

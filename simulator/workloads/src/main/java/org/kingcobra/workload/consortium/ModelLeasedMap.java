@@ -64,7 +64,8 @@ final class ModelLeasedMap {
             displace(
                     each -> each.account().equals(account)
                             && account instanceof String
-                            && parties.permits.partyOf(each.owner()).isEmpty(),
+                            && (parties.permits.partyOf(each.owner()).isEmpty()
+                                    || parties.permits.isViewer(each.owner())),
                     why,
                     call);
         } else if (leases.size() == TERMS.places()) {

@@ -112,7 +112,7 @@ final class PartyModel {
     }
 
     Reply list(long after, ModelCall call) {
-        requireAuthority(call);
+        RefusedException.unless(permits.viewedBy(call.key()).isPresent(), CoreStatus.NOT_THE_AUTHORITY);
         List<Proposal> next = open(call.nowMicros()).stream()
                 .filter(each -> each.number() > after)
                 .limit(LISTED_PROPOSALS_MAX)

@@ -10,7 +10,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.admin.ClientRequests.AssignRole;
+import org.kingcobra.bft.admin.ClientRequests.ListPermits;
+import org.kingcobra.bft.admin.ClientRequests.PermitOf;
 import org.kingcobra.bft.admin.Permit;
+import org.kingcobra.bft.internal.execution.UserRequest;
 import org.kingcobra.bft.internal.execution.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
@@ -43,6 +48,7 @@ final class PermitChecks {
 
     void run() {
         ClientRequestGenerator requests = business.clientRequests(group);
+        checkViewer(requests);
         for (int round = 0; round < 2; round++) {
             Stream<Identity> registrars = Stream.generate(() -> requests.mostly(Permit::isRegistrar));
             group.order(Stream.concat(business.partyKeys.values().stream(), registrars.limit(2))
@@ -59,6 +65,24 @@ final class PermitChecks {
         checkUsage();
     }
 
+    /** A party names a viewer, which asks about its own and other parties' clients, and tries to change them. */
+    private void checkViewer(ClientRequestGenerator requests) {
+        Identity viewer = requests.mostly(permit -> permit.state() == Permit.State.PERMITTED);
+        Optional<Identity> party = model.ownerOf(viewer.id()).map(business.partyKeys::get);
+        if (party.isEmpty()) {
+            return;
+        }
+        AssignRole assign = new AssignRole(model.clientOf(viewer.id()), Permit.Role.VIEWER);
+        group.order(List.of(group.sign(party.get(), List.of(RequestedOperation.of(assign)))));
+        Stream<RequestedOperation> reads = Stream.<Request<?>>concat(
+                        Stream.of(new ListPermits(Optional.empty())),
+                        keys.stream().map(key -> new PermitOf(key.id())))
+                .map(query -> UserRequest.ordered(NamedRequest.TAG, NamedRequest.payloadOf(query)));
+        Stream<RequestedOperation> commands = Stream.generate(() -> RequestedOperation.of(requests.draw(viewer.id())));
+        group.order(List.of(
+                group.sign(viewer, Stream.concat(commands.limit(4), reads).toList())));
+    }
+
     private void checkStandings() {
         List<PersonalDataService.ShowKey> questions =
                 Lists.transform(keys, key -> new PersonalDataService.ShowKey(key.id()));
@@ -69,7 +93,9 @@ final class PermitChecks {
             ClientId key = question.key();
             var expected = new PersonalDataService.KeyStanding(
                     model.ownerOf(key),
-                    model.ownerOf(key).isPresent() && model.partyOf(key).isEmpty());
+                    model.isViewer(key)
+                            || (model.ownerOf(key).isPresent()
+                                    && model.partyOf(key).isEmpty()));
             var actual = NamedRequest.answer(question, replies.next()).orThrow();
             InvariantViolationException.unless(
                     actual.equals(expected), CORE_RULES, "a service sees %s instead of %s", actual, expected);

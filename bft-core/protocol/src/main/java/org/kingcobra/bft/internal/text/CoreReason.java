@@ -162,6 +162,7 @@ public enum CoreReason implements Reason {
     NOT_A_REGISTRAR("only a party or one of its registrars may add a client of that party"),
     NOT_A_RECOVERY_REGISTRAR(
             "only the client's party may do this, or a recovery registrar of that party if the client is a customer"),
+    READ_ONLY_KEY("a key with the role VIEWER can only read: send commands with another key"),
     CLIENTS_ONLY("a service cannot send this command: let the client send it"),
     KEY_OF_THE_GROUP("the key belongs to the group: generate a new one"),
     INVALID_KEY_SIZE("expected a public key of 32 bytes, got {0}"),

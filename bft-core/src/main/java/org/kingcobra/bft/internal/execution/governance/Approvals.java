@@ -238,11 +238,8 @@ public final class Approvals {
                         Math.max(authority().threshold(), proposal.approvals().size() + 1))));
     }
 
-    /** The next open proposals. They may hold confidential commands, so only the authority reads them. */
-    public Reply listAfter(long number, ClientId reader, long nowMicros) {
-        if (!configurations.chain().newest().isAuthorityKey(reader)) {
-            return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
-        }
+    /** The next open proposals. */
+    public Reply listAfter(long number, long nowMicros) {
         journal.work().count((long) PROPOSAL_STEPS * open.size());
         return Reply.done(RecordCodec.of(Proposal.Listing.class)
                 .encode(new Proposal.Listing(open.view().tailMap(number, false).values().stream()

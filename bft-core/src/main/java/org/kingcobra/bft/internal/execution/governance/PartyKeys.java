@@ -179,9 +179,20 @@ public final class PartyKeys implements Accounts {
 
     /** See {@link Requester#viewsParty}. */
     public boolean viewsParty(ClientId reader) {
+        boolean hasRight = newest().isAuthorityKey(keyOf(reader)) || isViewer(reader);
+        // A viewer keeps its role after its party or the group's one owner has left, and must then see nothing.
         return reader.equals(ClientId.AUTHORITY)
-                || (newest().isAuthorityKey(keyOf(reader))
-                        && (partyCount() == 0 || partyOf(reader).isPresent()));
+                || (hasRight
+                        && (partyCount() == 0
+                                ? ownerOf(reader).isEmpty()
+                                : partyOf(reader).isPresent()));
+    }
+
+    /** Whether a client has the role of a viewer. An office in the authority overrides that role. */
+    public boolean isViewer(ClientId client) {
+        return permits.find(client)
+                .filter(permit -> permit.role() == Permit.Role.VIEWER && !newest().isAuthorityKey(permit.key()))
+                .isPresent();
     }
 
     /** The party that pays for a key or an account. It also pays for its replicas, and for the timers and leases of revoked keys. */
