@@ -18,6 +18,8 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -32,6 +34,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
@@ -45,6 +48,8 @@ import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 import org.kingcobra.mac.LedgerEvents.EscrowReleased;
 import org.kingcobra.mac.LedgerQueries.Balance;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.Statement;
+import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.exchange.StockExchange;
 
 /** A ledger with a mint, three clients, and a shop service that calls the ledger and listens to it. */
@@ -59,6 +64,9 @@ final class Cast {
 
     /** Runs one of the {@link #scripts} in the shop, as a command or a timer. */
     record Run(int script) implements Command<Done> {}
+
+    /** The statement of the shop's own account. */
+    record ShopBooks() implements Query<Statement> {}
 
     enum Refusal {
         CHANGED_ITS_MIND
@@ -161,6 +169,10 @@ final class Cast {
         decision.accept(new GroupAuthority(harness.client(ALICE)));
     }
 
+    Reply setRetention(String text) {
+        return harness.govern(new ChangeSetting(Ledger.RETENTION_SETTING, text).requestTo(Ledger.NAME));
+    }
+
     /** Sends a request without an audit, for queries and long loops. */
     <R> R call(Identity sender, Request<R> request) {
         return harness.client(sender).call(request);
@@ -220,6 +232,8 @@ final class Cast {
         Shop(Definition service) {
             work = Services.unwrap(service, StateSpace.class).work();
             service.action(Run.class, (run, call) -> scripts.get(run.script()).accept(call));
+            ClientId account = Money.account(service);
+            service.query(ShopBooks.class, (books, reader) -> reader.ask(new StatementOf(account, 0)));
             service.timer(Run.class, (run, call) -> scripts.get(run.script()).accept(call));
             for (Class<?> type :
                     List.of(DoubleSpendAttempted.class, EscrowReleased.class, JointTransaction.Committed.class)) {

@@ -163,7 +163,7 @@ class EscrowTest {
         EscrowId id = held();
         cast.viaShop(BOB, new ReleasePart(id, CAROL.id(), 7));
         assertEquals(
-                List.of(new EscrowState(id, BOB.id(), CAROL.id(), 30, Optional.of(""), Optional.empty())),
+                List.of(new EscrowState(id, BOB.id(), CAROL.id(), 30, Optional.empty(), Optional.empty())),
                 cast.call(MINT, new EscrowsOf(SHOP, 0)).escrows());
         cast.refused(LedgerStatus.NOT_THE_MINT, BOB, new RefundEscrows(SHOP, 1, 1));
         cast.done(MINT, new RefundEscrows(SHOP, 1, 1));

@@ -1,5 +1,6 @@
 package org.kingcobra.mac;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
 import static org.kingcobra.mac.Cast.BOB;
@@ -10,13 +11,17 @@ import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.SHOP;
 import static org.kingcobra.mac.Cast.key;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.admin.ClientRequests.StorageOf;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
 import org.kingcobra.mac.Money.Grant;
@@ -26,16 +31,16 @@ import org.kingcobra.mac.Money.PayFor;
 import org.kingcobra.mac.Money.Release;
 
 class LargeLedgerTest {
-    private final Cast cast = new Cast(CONFIGURATION);
+    private final Cast cast = Cast.ofPartiesServingAll(CONFIGURATION.withRetention(Duration.ofMinutes(10)));
 
     @Test
-    void paymentsAreNeverRefusedAndTheStateStopsGrowing() {
-        payAtRandom(600, 5);
+    void theStateStopsGrowingOnceTheRetentionHasPassed() {
+        payAtRandom(1_000, 3);
     }
 
     @Test
     @Tag("nightly")
-    void aMillionPaymentsAreNeverRefusedAndTheStateStopsGrowing() {
+    void theStateStopsGrowingUnderAMillionPayments() {
         payAtRandom(1_000_000, 1_000);
     }
 
@@ -50,23 +55,32 @@ class LargeLedgerTest {
         holdAtOnce(200_000);
     }
 
+    /** Half of the payments are made by timers. The retention is a tenth of the run. */
     private void payAtRandom(int payments, int accounts) {
-        long limit = accounts * (16L << 10);
-        cast.storage().limitTo(limit);
         cast.done(MINT, new Grant(SHOP, true));
         IntStream.range(0, accounts).forEach(i -> cast.call(MINT, new MintAmount(1_000_000, key(i))));
         Random random = new Random(1);
+        long[] made = {0};
+        Consumer<Invocation> pay = call -> {
+            call.call(new PayFor(
+                    key(random.nextInt(accounts)), new Pay(key(random.nextInt(accounts)), 1 + random.nextInt(1_000))));
+            made[0]++;
+        };
+        Cast.Run bill = cast.script(pay);
+        Cast.Run both = cast.script(call -> {
+            pay.accept(call);
+            call.after(Duration.ofSeconds(30), bill);
+        });
         List<Long> bytes = new ArrayList<>();
-        for (int third = 0; third < 3; third++) {
-            cast.repeat(
-                    ALICE,
-                    payments / 3 + 1,
-                    (call, i) -> call.call(new PayFor(
-                            key(random.nextInt(accounts)),
-                            new Pay(key(random.nextInt(accounts)), 1 + random.nextInt(1_000)))));
-            bytes.add(cast.storage().usedBytes());
+        for (int minute = 1; minute <= 100; minute++) {
+            IntStream.range(0, payments / 200).forEach(i -> cast.call(ALICE, both));
+            cast.harness.advance(Duration.ofMinutes(1));
+            bytes.add(
+                    cast.call(ALICE, new StorageOf(List.of(ALICE.id()))).get(0).bytes());
         }
-        assertTrue(Collections.max(bytes) < Math.min(limit, bytes.get(0) + limit / 20), bytes::toString);
+        cast.audit();
+        assertEquals(payments, made[0]);
+        assertTrue(Collections.max(bytes) < 1.25 * Collections.max(bytes.subList(0, 33)), bytes::toString);
     }
 
     private void holdAtOnce(int holds) {

@@ -33,7 +33,6 @@ import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.EscrowsOf;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
-import org.kingcobra.mac.LedgerQueries.HopPage;
 import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
@@ -111,19 +110,6 @@ class PrivacyTest {
             OUTSIDERS.forEach(reader -> assertFalse(
                     cast.call(reader, query).toString().contains(CAROL.id().toString())));
         }
-    }
-
-    @Test
-    void aPartyPagesPastThePaymentsOfARival() {
-        cast.repeat(CAROL, LedgerQueries.PAGE_PAYMENTS, (call, i) -> call.call(new Pay(DAN.id(), 1)));
-        cast.done(CAROL, new Pay(EVE.id(), 7));
-        assertEquals(new HopPage(List.of(), Optional.of(50L)), cast.call(BOB, new HopsAfter(0)));
-        assertEquals(
-                List.of(7L),
-                new MacClient(cast.harness.client(BOB))
-                        .hops()
-                        .map(hop -> hop.payment().amount())
-                        .toList());
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.kingcobra.mac.LedgerQueries.StatementLine;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.Money.Pay;
 
-/** Compares the answers with the list of all payments, while the retention and the quota remove some. */
+/** Compares the answers with the list of all payments, while the retention removes some. */
 class StatementProperties {
     private static final List<Identity> TRADERS = List.of(ALICE, BOB, BOB, BOB, CAROL);
 
@@ -32,7 +32,6 @@ class StatementProperties {
     void anAnswerIsExactOrSaysThatALineIsMissing(@ForAll long seed) {
         Random random = new Random(seed);
         Cast cast = new Cast(CONFIGURATION.withRetention(Duration.ofSeconds(5 + random.nextInt(20))));
-        cast.storage().limitTo(30_000 + random.nextInt(40_000));
         TRADERS.forEach(trader -> cast.fund(trader, 10_000));
         List<Payment> all = new ArrayList<>(Lists.transform(cast.ledger().hopsAfter(0), Hop::payment));
         cast.done(ALICE, new OpenEscrow(BOB.id(), 77, 10_000_000));

@@ -1,6 +1,7 @@
 package org.kingcobra.mac;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.mac.Cast.ALICE;
@@ -16,13 +17,11 @@ import static org.kingcobra.mac.Trades.DEADLINE;
 import static org.kingcobra.mac.Trades.RICE;
 import static org.kingcobra.mac.Trades.issuing;
 
-import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,19 +34,25 @@ import org.kingcobra.bft.admin.ClientRequests.StorageOf;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.Cast.Run;
 import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.RefundEscrows;
-import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerQueries.Statement;
-import org.kingcobra.mac.LedgerQueries.StatementLine;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.Money.Hold;
 import org.kingcobra.mac.Money.Pay;
 import org.kingcobra.mac.Money.Refund;
 import org.kingcobra.mac.Money.Release;
 import org.kingcobra.mac.Money.ReleasePart;
+import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
+import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
+import org.kingcobra.mac.exchange.LimitOrder.Side;
+import org.kingcobra.mac.exchange.LimitOrder.Validity;
+import org.kingcobra.mac.exchange.Stock;
 
 /** Bob's party attacks a group with little storage. */
 class StorageTest {
@@ -83,27 +88,72 @@ class StorageTest {
     }
 
     @Test
-    void aFullQuotaRefusesNoPaymentToAnExistingAccountNoReleaseAndNoRefund() {
+    void aFullQuotaRefusesNoSettlement() {
         cast.repeat(BOB, 3, (call, i) -> call.call(new Hold(CAROL.id(), 100)));
-        int accounts = fillQuota(i -> new Pay(key(i), 1));
+        cast.done(BOB, new Pay(Money.account(SHOP), 20));
+        EscrowId own = cast.done(BOB, new OpenEscrow(ALICE.id(), 7, DEADLINE)).escrow();
+        Spend reserved =
+                cast.done(BOB, new OpenEscrow(BOB.id(), 3, DEADLINE)).coin().to(ALICE.id());
         cast.storage().limitTo(1);
 
-        cast.done(BOB, new Pay(ALICE.id(), 7));
-        cast.done(BOB, transfer(cast.ledger().holdings(BOB.id()).get(0).to(BOB.id())));
+        cast.done(BOB, new Release(own));
+        cast.done(ALICE, new Redeem(PaymentSlip.sign(cast.harness.client(BOB).groupId(), BOB, reserved, DEADLINE)));
         cast.viaShop(BOB, new ReleasePart(new EscrowId(SHOP, 1), key(-1), 1));
         assertEquals(99, cast.viaShop(BOB, new Release(new EscrowId(SHOP, 1))));
         assertEquals(100, cast.viaShop(BOB, new Refund(new EscrowId(SHOP, 2))));
         cast.done(MINT, new RefundEscrows(SHOP, 3, 3));
-        cast.assertBalances(10_007, 10_000 - 107 - accounts, 99);
+        cast.viaShop(BOB, new Money.Payout(key(-2), 15));
+        cast.viaShop(BOB, new Money.Burn(5));
+        cast.viaShop(BOB, new Pay(ALICE.id(), 0));
+        cast.done(BOB, cast.script(call -> call.withoutQuota(() -> call.call(new Pay(ALICE.id(), 1)))));
+
+        cast.assertBalances(10_011, 10_000 - 131, 99);
+    }
+
+    @Test
+    void aFullQuotaRefusesEveryKindOfNewPayment() {
+        Digest group = cast.harness.client(BOB).groupId();
+        Coin coin = cast.ledger().holdings(BOB.id()).get(0);
+        cast.storage().limitTo(1);
+        for (Command<?> command : List.<Command<?>>of(
+                new Pay(ALICE.id(), 10_000),
+                transfer(coin.to(ALICE.id())),
+                new Retire(List.of(coin.id())),
+                new OpenEscrow(ALICE.id(), 1, DEADLINE),
+                cast.script(call -> call.call(new Money.PayCoins(ALICE.id(), List.of(coin.id())))),
+                cast.script(call -> call.call(new Hold(ALICE.id(), 10_000))))) {
+            cast.refused(CoreStatus.STORAGE_QUOTA_EXHAUSTED, BOB, command);
+        }
+        cast.refused(
+                CoreStatus.STORAGE_QUOTA_EXHAUSTED,
+                ALICE,
+                new Redeem(PaymentSlip.sign(group, BOB, coin.to(ALICE.id()), DEADLINE)));
+        cast.refused(CoreStatus.STORAGE_QUOTA_EXHAUSTED, MINT, new MintAmount(1, ALICE.id()));
+    }
+
+    @Test
+    void aTimersPaymentWaitsForRoomThatAShorterRetentionFrees() {
+        Run bill = cast.script(call -> call.call(new Pay(CAROL.id(), 500)));
+        cast.done(BOB, cast.script(call -> call.after(Duration.ofMinutes(10), bill)));
+        fillQuota(i -> new Pay(ALICE.id(), 1));
+        cast.storage().limitTo(LIMIT_BYTES - 10_000);
+        cast.harness.advance(Duration.ofMinutes(11));
+        assertEquals(0, cast.ledger().balance(CAROL.id()));
+
+        cast.setRetention("5m").orThrow();
+        cast.harness.advance(Duration.ofMinutes(2));
+
+        assertEquals(500, cast.ledger().balance(CAROL.id()));
+        cast.done(BOB, new Pay(ALICE.id(), 1));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"accounts", "escrows", "empty holds", "receipts"})
-    void lastingEntriesEndInARefusalThatSparesOtherParties(String entries) {
+    @ValueSource(strings = {"payments", "accounts", "escrows", "empty holds", "receipts"})
+    void newEntriesEndInARefusalThatSparesOtherParties(String entries) {
         Digest group = cast.harness.client(BOB).groupId();
         fillQuota(i -> {
-            cast.call(BOB, new Pay(BOB.id(), 1)); // A payment needs no room, and must not buy any.
             return switch (entries) {
+                case "payments" -> new Pay(BOB.id(), 1);
                 case "accounts" -> new Pay(key(i), 1);
                 case "escrows" -> new OpenEscrow(ALICE.id(), 1, DEADLINE);
                 case "empty holds" -> cast.script(call -> call.call(new Hold(ALICE.id(), 0)));
@@ -116,16 +166,8 @@ class StorageTest {
     }
 
     @Test
-    void aSenderWithoutRoomCannotPileUpCoinsInItsAccounts() {
-        fillQuota(i -> new Pay(key(i), 1));
-        cast.repeat(BOB, 40, (call, i) -> call.call(new Pay(key(i % 10), 1)));
-        long before = chargedTo(BOB);
-        cast.repeat(BOB, 100, (call, i) -> call.call(new Pay(key(i % 10), 1)));
-        assertTrue(chargedTo(BOB) < before + 1_000, () -> before + " bytes have become " + chargedTo(BOB));
-    }
-
-    @Test
     void giftsUseNoneOfTheReceiversQuotaAndLeaveItsLargeCoinAlone() {
+        cast.storage().limitTo(10 * LIMIT_BYTES);
         cast.repeat(BOB, 100, (call, i) -> call.call(new Pay(ALICE.id(), 1)));
         assertEquals(0, chargedTo(ALICE));
         assertEquals(Optional.of(ALICE.id()), cast.ledger().owner(new CoinId(1)));
@@ -133,64 +175,31 @@ class StorageTest {
     }
 
     @Test
-    void aFloodErasesOnlyItsSendersPayments() {
-        List<Payment> honest = Stream.of(BOB, CAROL, BOB)
-                .map(payee -> cast.done(ALICE, new Pay(payee.id(), 5)))
-                .toList();
-        cast.repeat(BOB, 200, (call, i) -> call.call(new Pay(ALICE.id(), 1)));
-        cast.done(ALICE, new Pay(CAROL.id(), 1));
-
-        Statement statement = cast.call(ALICE, new StatementOf(ALICE.id(), 1));
-        assertEquals(
-                honest,
-                Lists.transform(statement.lines(), StatementLine::payment).subList(0, 3));
-        assertTrue(statement.hasGap());
-        assertTrue(cast.storage().usedBytes() < LIMIT_BYTES);
-    }
-
-    @Test
-    void largeHopsBuyNoRoomForCoins() {
-        cast.repeat(BOB, 11, (call, i) -> call.call(new Pay(BOB.id(), 100 + i)));
-        fillQuota(i -> new Pay(key(i), 1));
-        for (int i = 0; i < 20; i++) {
-            cast.call(BOB, new Pay(BOB.id(), cast.ledger().balance(BOB.id())));
-            cast.call(BOB, new Pay(BOB.id(), cast.ledger().balance(BOB.id())));
-            cast.call(BOB, new Pay(key(0), 1));
-        }
-        assertEquals(2, cast.ledger().holdings(key(0)).size());
-    }
-
-    @Test
-    void aPayeeCannotEraseThePaymentsThatItHasCollected() {
-        Spend promised = cast.done(ALICE, new OpenEscrow(ALICE.id(), 700, DEADLINE))
-                .coin()
-                .to(BOB.id());
-        cast.done(BOB, new Redeem(PaymentSlip.sign(cast.harness.client(BOB).groupId(), ALICE, promised, DEADLINE)));
-        cast.viaShop(BOB, new Release(cast.viaShop(ALICE, new Hold(BOB.id(), 5)).escrow()));
-        cast.repeat(BOB, 200, (call, i) -> call.call(new Pay(CAROL.id(), 1)));
-        assertEquals(3, cast.call(ALICE, new StatementOf(ALICE.id(), 0)).lines().size());
-    }
-
-    @Test
-    void freeingAFormerPartysStorageRemovesItsPaymentsButNoMoney() {
-        long number = cast.done(BOB, new Pay(CAROL.id(), 5)).number();
-        EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 7)).escrow();
-        cast.done(BOB, new OpenEscrow(CAROL.id(), 100, cast.harness.agreedTimeMicros() + 60_000_000));
-        cast.decide(authority -> authority.expel("bob", OptionalInt.empty(), /* mayLowerF= */ false));
-        GroupAuthority alice = new GroupAuthority(cast.harness.client(ALICE));
-        for (String map : List.of("coins", "accounts", "escrows", "lines", "receipts", "transactions")) {
-            assertTrue(assertThrows(RefusedException.class, () -> alice.freeStorage("bob", Ledger.NAME, map))
-                    .explanation()
-                    .contains("payments"));
-        }
-
-        cast.decide(authority -> authority.freeStorage("bob", Ledger.NAME, "payments"));
-        cast.harness.advance(Duration.ofSeconds(5));
-
-        cast.refused(LedgerStatus.PAYMENT_UNKNOWN, ALICE, new PaymentOf(number));
-        assertEquals(new Statement(List.of(), 1, 5, true), cast.call(CAROL, new StatementOf(CAROL.id(), 0)));
-        cast.viaShop(ALICE, new Release(escrow));
+    void aSellerCannotMakeEndlessPaymentsOutOfABid() {
         cast.harness.advance(HOUR);
-        cast.assertBalances(10_000, 9_988, 12);
+        cast.call(MINT, new ListStock(new Stock("A", BOB.id(), 1_000, 1, 1)));
+        cast.call(ALICE, new PlaceOrder("A", Side.BUY, 1, 1_000, Validity.GOOD_TILL_CANCELLED));
+        assertTrue(fillQuota(i -> new PlaceOrder("A", Side.SELL, 1, 1, Validity.GOOD_TILL_CANCELLED)) > 0);
+    }
+
+    @Test
+    void aFullQuotaLosesNoPayment() {
+        int payments = fillQuota(i -> new Pay(ALICE.id(), 1));
+        Statement statement = cast.call(BOB, new StatementOf(BOB.id(), 0));
+        assertEquals(new Statement(statement.lines(), payments + 1, 10_000 - payments, false), statement);
+        assertEquals(payments + 1, statement.lines().size());
+    }
+
+    @Test
+    void thePaymentsOfAFormerPartyCannotBeFreed() {
+        cast.done(BOB, new Pay(CAROL.id(), 5));
+        cast.decide(authority -> authority.expel("bob", OptionalInt.empty(), /* mayLowerF= */ false));
+
+        GroupAuthority alice = new GroupAuthority(cast.harness.client(ALICE));
+        for (String map : List.of("payments", "coins", "accounts", "escrows", "lines", "receipts", "transactions")) {
+            assertTrue(assertThrows(RefusedException.class, () -> alice.freeStorage("bob", Ledger.NAME, map))
+                    .is(CoreStatus.RECONFIGURATION_REFUSED));
+        }
+        assertFalse(cast.call(CAROL, new StatementOf(CAROL.id(), 0)).hasGap());
     }
 }

@@ -44,8 +44,7 @@ import org.kingcobra.mac.exchange.Stock;
 import org.kingcobra.mac.exchange.StockExchange;
 
 /**
- * Nobody can make Alice's request too costly to run. All purses are full, so each payment causes a merge. Each hop
- * must remove the largest possible hops, both for their age and for Alice's quota, and reads them from stored blocks.
+ * Nobody can make Alice's request too costly to run. All purses are full, so each payment causes a merge, and all entries lie in stored blocks.
  */
 class WorkLimitTest {
     /** The rest of the limit is for a larger ledger, whose entries lie in more blocks. */
@@ -58,32 +57,15 @@ class WorkLimitTest {
         cast.call(MINT, new Mint(100, lacking, key));
     }
 
-    /** A payment and its merge each remove a hop that just fails to satisfy them, and then one with the most coins. */
-    private void leaveLargeHops(Identity sender, int payments) {
-        fillPurse(sender.id());
-        for (int i = 0; i < payments; i++) {
-            for (int coins : new int[] {9, Ledger.COINS_MAX, 21, Ledger.COINS_MAX}) {
-                cast.call(
-                        sender,
-                        new Transfer(Lists.transform(
-                                cast.ledger().holdings(sender.id()).subList(0, coins), coin -> coin.to(sender.id()))));
-            }
-        }
-    }
-
-    private void prepareHops(int payments) {
-        leaveLargeHops(BOB, payments);
-        cast.harness.advance(HOUR);
-        leaveLargeHops(ALICE, payments);
-    }
-
-    /** An erasure moves the write buffers into blocks. Bob's hops expire meanwhile. */
-    private void assertCostsAtMost(long stepsMax, Consumer<Invocation> request) {
+    private void moveBuffersIntoBlocks() {
         cast.decide(GroupAuthority::erase);
         do {
             cast.harness.advance(Duration.ofSeconds(1));
         } while (new GroupAuthority(cast.harness.client(MINT)).isErasing());
-        cast.storage().limitTo(1);
+    }
+
+    private void assertCostsAtMost(long stepsMax, Consumer<Invocation> request) {
+        moveBuffersIntoBlocks();
         cast.done(ALICE, cast.script(call -> {
             request.accept(call);
             long steps = EnvelopeWork.CLIENT_STEPS_MAX - cast.work.stepsLeft();
@@ -100,7 +82,8 @@ class WorkLimitTest {
     @ParameterizedTest
     @CsvSource({"pay, 130000", "hold, 80000", "release, 60000", "part, 60000", "refund, 60000"})
     void oneRequestHasABoundedCost(String request, long stepsMax) {
-        prepareHops(3);
+        fillPurse(ALICE.id());
+        fillPurse(BOB.id());
         fillPurse(CAROL.id());
         EscrowId escrow = cast.viaShop(BOB, new Hold(CAROL.id(), 100)).escrow();
         fillPurse(BOB.id());
@@ -117,18 +100,20 @@ class WorkLimitTest {
     }
 
     @Test
-    void aCommandWithManyPaymentsRemovesOnlyAFewExpiredHops() {
-        leaveLargeHops(BOB, 3);
-        cast.fund(ALICE, 20);
-        cast.harness.advance(HOUR.plusSeconds(1));
-        cast.repeat(ALICE, 20, (call, i) -> call.call(new Pay(CAROL.id(), 1)));
-        assertEquals(4, cast.ledger().hopsAfter(0).get(0).payment().number());
+    void aRunOfTheTimerCanRemoveTheLargestHops() {
+        fillPurse(BOB.id());
+        for (int i = 0; i < 70; i++) {
+            cast.call(BOB, new Transfer(Lists.transform(cast.ledger().holdings(BOB.id()), coin -> coin.to(BOB.id()))));
+        }
+        moveBuffersIntoBlocks();
+        cast.harness.advance(HOUR);
+        assertEquals(List.of(), cast.ledger().hopsAfter(0));
     }
 
     @Test
     @Tag("full")
     void aTransferToTheMostReceiversFits() {
-        prepareHops(Ledger.COINS_MAX);
+        fillPurse(ALICE.id());
         List<Spend> spends = cast.ledger().holdings(ALICE.id()).stream()
                 .map(coin -> coin.to(key(coin.serial())))
                 .toList();
@@ -141,7 +126,8 @@ class WorkLimitTest {
     @Tag("full")
     void anOrderThatMeetsTheMostMakersFits(Side side) {
         int makers = StockExchange.MATCHES_MAX;
-        prepareHops(makers);
+        cast.harness.advance(HOUR);
+        fillPurse(ALICE.id());
         cast.call(MINT, new ListStock(new Stock("KC", ALICE.id(), makers, 1, 1)));
         if (side == Side.BUY) {
             cast.call(ALICE, order(Side.SELL, makers));
@@ -156,14 +142,10 @@ class WorkLimitTest {
             }
             fillPurse(maker.id());
         }
-        // The exchange's own entries need room, which is not the subject here.
         assertCostsAtMost(
                 STEPS_MAX,
                 call -> assertEquals(
-                        makers,
-                        call.withoutQuota(() -> call.call(order(side, makers)))
-                                .fills()
-                                .size()));
+                        makers, call.call(order(side, makers)).fills().size()));
     }
 
     private static PlaceOrder order(Side side, int quantity) {

@@ -140,6 +140,16 @@ class AllowanceTest {
         }
     }
 
+    @Test
+    void aClientOfNoPartyUsesTheShareOfTheAuthority() {
+        group.govern(PermitClient.signedBy(
+                        identity("auditor"), group.client("acme").groupId(), "", KeyRecovery.NONE))
+                .orThrow();
+        Client auditor = group.client("auditor");
+        fill(auditor);
+        assertTrue(heldBy(auditor) > LIMIT_BYTES / 32 && heldBy(auditor) <= LIMIT_BYTES / 16);
+    }
+
     private GroupAuthority as(String party) {
         return new GroupAuthority(group.client(party));
     }

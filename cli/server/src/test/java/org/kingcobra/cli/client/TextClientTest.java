@@ -82,7 +82,7 @@ class TextClientTest {
     void statementsAndBalancesTakeADateAndReportAGap() {
         Identity bob = ServiceHarness.identity("bob");
         ServiceHarness harness = ServiceHarness.with(
-                Ledger.mount(LedgerConfiguration.defaults(bob.id(), 100).withRetention(Duration.ofDays(15))));
+                Ledger.mount(LedgerConfiguration.defaults(bob.id(), 100).withRetention(Duration.ofDays(25))));
         harness.advanceTo(1_800_000_000_000_000L); // 2027-01-15T08:00:00Z
         TextClient client = new TextClient(
                 harness.client(bob), bob, new AddressBook(Map.of("bob", bob.id())), EnumSet.allOf(Verb.class));

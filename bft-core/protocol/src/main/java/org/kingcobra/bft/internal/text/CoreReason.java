@@ -67,7 +67,7 @@ public enum CoreReason implements Reason {
                     + " entries, or ask its party to raise the allowance with kingcobra govern allowance"),
     SHARE_FULL(
             "the party {0} has reached its storage share of {1} bytes: it can remove entries, and the parties together can"
-                    + " change storedMebibytesMax or storageWeights with kingcobra govern set"),
+                    + " change storedMebibytesMax, storageWeights or a retention such as paymentRetention with kingcobra govern set"),
     SHARE_IN_SERVICE_FULL(
             "the party {0} has reached its share of {1} bytes in this service: it can remove entries, and the"
                     + " parties together can raise the service's capacity, or change storageWeights with kingcobra govern set"),
@@ -83,8 +83,9 @@ public enum CoreReason implements Reason {
     CLIENT_STORAGE_FULL("storage quota exceeded: this client would hold {0} bytes, with {1} left free"),
     SERVICE_CAPACITY_REACHED(
             "the service's storage is full: remove entries, or raise the service's capacity in a new version"),
-    GROUP_CAPACITY_REACHED("the group's storage is full: remove entries, or give the replicas a larger heap and raise"
-            + " storedMebibytesMax with kingcobra govern set or ReplicaGroup.changeSetting"),
+    GROUP_CAPACITY_REACHED(
+            "the group's storage is full: remove entries, shorten a retention such as paymentRetention, or give the"
+                    + " replicas a larger heap and raise storedMebibytesMax with kingcobra govern set or ReplicaGroup.changeSetting"),
     NET_EVENT("event {0}.{1}"),
     PARTY_HAS_NOT_LEFT("expected a party that has left the group"),
     NO_SUCH_MAP("expected a typed service and one of its maps [{0}]; other maps cannot be freed"),
