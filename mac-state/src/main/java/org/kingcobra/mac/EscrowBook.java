@@ -294,17 +294,25 @@ final class EscrowBook {
 
     private List<EscrowState> page(Stream<EscrowId> ids) {
         return ids.limit(LedgerQueries.PAGE_PAYMENTS)
-                .map(id -> {
-                    Escrow escrow = escrows.get(id).orElseThrow();
-                    return new EscrowState(
-                            id,
-                            escrow.payer,
-                            escrow.payee,
-                            escrow.value(),
-                            Optional.of(escrow.reference),
-                            escrow.deadline.map(Deadline::end));
-                })
+                .map(id -> find(id).orElseThrow())
                 .toList();
+    }
+
+    Optional<EscrowState> find(EscrowId id) {
+        return escrows.get(id)
+                .map(escrow -> new EscrowState(
+                        id,
+                        escrow.payer,
+                        escrow.payee,
+                        escrow.value(),
+                        Optional.of(escrow.reference),
+                        escrow.deadline.map(Deadline::end)));
+    }
+
+    Optional<Hop.Source> coinOf(EscrowId id) {
+        return escrows.get(id)
+                .flatMap(Escrow::coin)
+                .map(coin -> coins.require(coin.id()).newest());
     }
 
     boolean isOpen(EscrowId id) {

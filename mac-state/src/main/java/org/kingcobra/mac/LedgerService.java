@@ -262,6 +262,21 @@ public final class LedgerService implements StakeRegistry {
         return escrows.isOpen(escrow);
     }
 
+    /** An open escrow, of any service or client. */
+    public Optional<EscrowState> escrow(EscrowId escrow) {
+        return escrows.find(escrow);
+    }
+
+    /** The coin that an escrow locks, with the newest hop of its trail; empty if the escrow is closed or holds nothing. */
+    public Optional<Hop.Source> coinOf(EscrowId escrow) {
+        return escrows.coinOf(escrow);
+    }
+
+    /** The hop of a payment, unless it has left the ledger. Nothing is concealed, as in {@link #hopsAfter}. */
+    public Optional<Hop> hop(long payment) {
+        return hops.find(payment);
+    }
+
     /** A key's free coins, ascending by value. */
     public List<Coin> holdings(ClientId holder) {
         return coins.account(holder).coins();
