@@ -205,6 +205,10 @@ public record CourtCase(
         return new CourtCase(number, matter, request, next, nextDeadline, responseTime, openedAt, lot, panels, offers);
     }
 
+    CourtCase withMatter(Matter shown) {
+        return new CourtCase(number, shown, request, phase, deadline, responseTime, openedAt, lot, panels, offers);
+    }
+
     CourtCase withOffers(List<SplitOffer> valid) {
         return new CourtCase(number, matter, request, phase, deadline, responseTime, openedAt, lot, panels, valid);
     }

@@ -40,7 +40,8 @@ import org.kingcobra.mac.Money;
  * service.command(Complain.class, (claim, call) -> {
  *     Shipment shipment = shipments.require(claim.id(), Refusal.UNKNOWN_SHIPMENT);
  *     call.require(call.client().equals(shipment.shipper()), Refusal.NOT_THE_SHIPPER);
- *     return claims.open(call, claim.id(), shipment.carrier(), "Were the goods spoiled?", claim.report());
+ *     return claims.about(shipment.price())
+ *             .open(call, claim.id(), shipment.carrier(), "Were the goods spoiled?", claim.report());
  * });
  * }</pre>
  *
@@ -140,6 +141,7 @@ public final class Disputes<K> {
     private final boolean allowsSplit;
     private final ServiceMap<Long, K> keysByCase;
     private final ServiceIndex<K, Long, K> casesByKey;
+    private final Offence.About about;
 
     private Disputes(Definition service, String offence, Class<K> keys, Duration responseTime, boolean allowsSplit) {
         CourtLimits.checkName("the name of an offence", offence);
@@ -150,7 +152,17 @@ public final class Disputes<K> {
         this.allowsSplit = service.setting("splits of " + name, allowsSplit);
         keysByCase = service.map(name, Long.class, keys);
         casesByKey = keysByCase.index(name + "-by-key", keys, key -> key);
+        about = Offence.About.NO_MONEY;
         service.requires(Offence.Ask.class);
+    }
+
+    private Disputes(Disputes<K> declared, Offence.About about) {
+        offence = declared.offence;
+        responseTime = declared.responseTime;
+        allowsSplit = declared.allowsSplit;
+        keysByCase = declared.keysByCase;
+        casesByKey = declared.casesByKey;
+        this.about = about;
     }
 
     /**
@@ -244,6 +256,28 @@ public final class Disputes<K> {
     }
 
     /**
+     * Names the escrow that a dispute is about, so that its panel sees the {@link MoneyTrail}. One side must be its payer,
+     * and the other its payee. The case shows any other escrow, or a closed one, only as missing.
+     *
+     * @param escrow the disputed escrow
+     * @return a view of these disputes, on which to call {@link #open}
+     */
+    public Disputes<K> about(EscrowId escrow) {
+        return new Disputes<>(this, new Offence.About(Optional.of(escrow), Optional.empty()));
+    }
+
+    /**
+     * Names the payment that a dispute is about, as {@link #about} names an escrow. The case shows a payment only as missing
+     * if it has left the ledger, or if it did not go from one side to the other.
+     *
+     * @param number the {@link org.kingcobra.mac.Payment#number} of the disputed payment
+     * @return a view of these disputes, on which to call {@link #open}
+     */
+    public Disputes<K> aboutPayment(long number) {
+        return new Disputes<>(this, new Offence.About(Optional.empty(), Optional.of(number)));
+    }
+
+    /**
      * Opens a dispute. The claimant is {@link Invocation#client}, who pays the fee for five seats. Neither party needs to
      * be a member of the court.
      *
@@ -264,7 +298,8 @@ public final class Disputes<K> {
             throw new RefusedException(CourtStatus.ALREADY_DISPUTED, CourtReason.CASE_OPEN.with(number));
         });
         Ledger.requireKnown(accused, call); // A verdict may pay it.
-        long number = call.call(new Offence.Ask(offence, accused, question, evidence, responseTime, allowsSplit));
+        long number =
+                call.call(new Offence.Ask(offence, accused, question, evidence, responseTime, allowsSplit, about));
         return call.withoutQuota(
                 () -> { // The court has decided whether the claimant has room.
                     keysByCase.put(number, key);

@@ -18,6 +18,8 @@ import org.kingcobra.market.TypeId;
  * @param type the request type, if the dispute is about a trade on the market
  * @param request the body of the request, or the service's evidence
  * @param reply the goods, if the claim is that they are poor
+ * @param money the disputed price, escrow or payment, with as much of its trail as the reader may see. It is empty if the
+ *     case is about no money. It comes from the ledger, so only its reference is a client's text
  */
 @API(status = API.Status.STABLE)
 public record Matter(
@@ -27,12 +29,28 @@ public record Matter(
         String subject,
         Optional<TypeId> type,
         ByteString request,
-        Optional<ByteString> reply) {
+        Optional<ByteString> reply,
+        @API(status = API.Status.EXPERIMENTAL) Optional<MoneyTrail> money) {
     /** The claim that a reply was not worth its price. */
     public static final String POOR_GOODS = "poor goods";
 
     /** The claim that a seller let a proper request expire while it served others. */
     public static final String DENIAL = "denial";
+
+    /**
+     * Creates a matter with all its components.
+     *
+     * @param offence the kind of claim
+     * @param claimant the key that has opened the case
+     * @param accused the key against which the charge was brought
+     * @param subject the name of the request type, or the service's question
+     * @param type the request type of a trade
+     * @param request the body of the request, or the service's evidence
+     * @param reply the goods, if the claim is that they are poor
+     * @param money the disputed money, if there is any
+     */
+    @API(status = API.Status.EXPERIMENTAL)
+    public Matter {}
 
     /**
      * The evidence of a service, or the body of a request, as UTF-8 text. Malformed bytes become U+FFFD.
@@ -41,6 +59,10 @@ public record Matter(
      */
     public String evidenceText() {
         return request.toStringUtf8();
+    }
+
+    Matter withMoney(Optional<MoneyTrail> shown) {
+        return new Matter(offence, claimant, accused, subject, type, request, reply, shown);
     }
 
     List<ClientId> sides() {

@@ -12,6 +12,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.mac.EscrowId;
 
 /**
  * A kind of misbehavior that your own service defines and reports to the {@link Court}.
@@ -104,7 +105,8 @@ public record Offence(String name, Cusum test, Duration suspension) {
      * @return the number of the case and of its verdict
      */
     public long ask(Invocation call, ClientId key, String question, ByteString evidence) {
-        return call.call(new Ask(name, key, question, evidence, Duration.ZERO, /* allowsSplit= */ false));
+        return call.call(
+                new Ask(name, key, question, evidence, Duration.ZERO, /* allowsSplit= */ false, About.NO_MONEY));
     }
 
     /** The loss that a proven offence has caused its victim, in the ledger's unit of value. A victim that the group does not know gets nothing. */
@@ -134,6 +136,12 @@ public record Offence(String name, Cusum test, Duration suspension) {
             String question,
             ByteString evidence,
             Duration responseTime,
-            boolean allowsSplit)
+            boolean allowsSplit,
+            About about)
             implements Command<Long> {}
+
+    /** The escrow, or else the number of the payment, that a service's dispute is about. */
+    record About(Optional<EscrowId> escrow, Optional<Long> payment) {
+        static final About NO_MONEY = new About(Optional.empty(), Optional.empty());
+    }
 }

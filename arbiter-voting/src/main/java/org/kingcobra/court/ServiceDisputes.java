@@ -58,7 +58,8 @@ final class ServiceDisputes {
                 ask.question(),
                 Optional.empty(),
                 ask.evidence(),
-                Optional.empty());
+                Optional.empty(),
+                /* money= */ Optional.empty());
         if (ask.evidence().size() > SHORT_EVIDENCE_BYTES || openCounts.contains(call.client())) {
             call.requireQuota(
                     (long) CASE_BYTES + ask.question().length() + ask.evidence().size());
@@ -67,7 +68,11 @@ final class ServiceDisputes {
         CourtRules rules = members.rules();
         CaseTerms terms = new CaseTerms(rules.feePerSeat(), rules.responseTimeFor(ask.responseTime()));
         String owner = call.callerName().orElseThrow();
-        return new Claim(number, matter, Optional.empty(), Optional.empty(), terms, owner, ask.allowsSplit());
+        Optional<MoneyTrail> money = ask.about()
+                .escrow()
+                .flatMap(escrow -> MoneyTrails.ofEscrow(escrow, matter, call))
+                .or(() -> ask.about().payment().map(payment -> MoneyTrails.ofPayment(payment, matter, call)));
+        return new Claim(number, matter, money, Optional.empty(), Optional.empty(), terms, owner, ask.allowsSplit());
     }
 
     private void count(ClientId claimant, int change) {

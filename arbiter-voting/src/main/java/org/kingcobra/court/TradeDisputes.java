@@ -28,13 +28,15 @@ final class TradeDisputes {
     Claim claim(Dispute dispute, Invocation call) {
         DisputeWindows.Window window = windows.takeAsBuyer(dispute.request(), call);
         long number = call.nextId();
-        trades.put(number, window.trade());
+        Trade trade = window.trade();
+        trades.put(number, trade);
         return new Claim(
                 number,
                 window.matter(),
+                trade.coin().map(price -> MoneyTrails.ofPrice(price, trade.price(), window.matter(), call)),
                 Optional.of(dispute.request()),
                 dispute.commitment(),
-                window.trade().terms(),
+                trade.terms(),
                 MarketService.NAME,
                 /* allowsSplit= */ window.matter().reply().isPresent());
     }

@@ -116,6 +116,13 @@ class OffenceTest {
         assertRefused(
                 CourtStatus.ONLY_FOR_SERVICES,
                 warden.client,
-                new Offence.Ask("littering", suspect.key, "Well?", POOR, Duration.ZERO, /* allowsSplit= */ false));
+                new Offence.Ask(
+                        "littering",
+                        suspect.key,
+                        "Well?",
+                        POOR,
+                        Duration.ZERO,
+                        /* allowsSplit= */ false,
+                        Offence.About.NO_MONEY));
     }
 }

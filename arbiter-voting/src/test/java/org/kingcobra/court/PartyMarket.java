@@ -54,6 +54,7 @@ final class PartyMarket {
                         CourtRules.defaults(
                                 mint, ARBITERS.stream().map(CourtFixture::key).toList()),
                         new Court.Capacity(MEMBERS, MEMBERS)),
+                Deposits.MOUNT,
                 Services.mount("probe", service -> {
                     declareAccuse(service);
                     declareConvict(service);

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Query;
@@ -88,6 +90,49 @@ class PrivacyTest {
 
     private long accuse() {
         return buyer.call(new Accuse(seller.id(), "my loan is due"));
+    }
+
+    private <R> List<String> readersOfTrail(Query<R> query, Function<R, Stream<Matter>> matters) {
+        return readers(client -> client.submit(query).join().value().stream()
+                .flatMap(matters)
+                .map(matter -> matter.money().orElseThrow())
+                .anyMatch(trail -> !trail.equals(withheld())));
+    }
+
+    private MoneyTrail withheld() {
+        MoneyTrail.Disputed deposit =
+                new MoneyTrail.Disputed(MoneyTrail.State.IN_ESCROW, buyer.id(), seller.id(), 10, "deposit");
+        return new MoneyTrail(
+                Optional.of(deposit), Optional.empty(), List.of(), Optional.empty(), MoneyTrail.End.PRIVATE);
+    }
+
+    private static Matter matterOf(Verdict verdict) {
+        return ((Verdict.Decision) verdict.ground()).matter();
+    }
+
+    @Test
+    void trailIsVisibleToThePayerItsPartyAndThePanelButNotToThePayee() {
+        long number = seller.call(new Deposits.ClaimEscrow(buyer.id(), buyer.call(new Deposits.Lock(seller.id(), 10))));
+        buyer.call(new Contest(number));
+        List<String> expected = List.of("ann 1", "ann", "judge 0");
+        assertEquals(expected, readersOfTrail(new LookUpCase(number), open -> Stream.of(open.matter())));
+        assertEquals(
+                expected,
+                readersOfTrail(
+                        new ListCases(Optional.empty(), 0),
+                        page -> page.stream().map(CourtCase::matter)));
+
+        List<Optional<MoneyTrail>> heard = new ArrayList<>();
+        String subject =
+                CourtCommands.subject(seller.call(new LookUpCase(number)).matter());
+        seller.on(Verdict.class, subject, verdict -> heard.add(matterOf(verdict).money()));
+        buyer.call(new Concede(number));
+        assertEquals(List.of(Optional.of(withheld())), heard);
+        assertEquals(expected, readersOfTrail(new LookUpVerdict(number), verdict -> Stream.of(matterOf(verdict))));
+        assertEquals(
+                expected,
+                readersOfTrail(
+                        new ListDecisions(Long.MAX_VALUE), page -> page.stream().map(PrivacyTest::matterOf)));
     }
 
     @Test

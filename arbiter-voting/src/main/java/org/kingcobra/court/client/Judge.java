@@ -9,6 +9,8 @@ import org.kingcobra.court.Panel.Vote;
  * {@link Arbiter} calls it for one matter at a time. If it throws, the arbiter asks again while the case waits for it.
  * {@code RequestSchema.judge} makes one from a function of the order and the goods.
  *
+ * <p>A claim that depends on a hop which {@link Matter#money} does not show is unproven, so reject it.
+ *
  * <p>A judge need not be thread-safe, unless several arbiters share it.
  */
 @FunctionalInterface

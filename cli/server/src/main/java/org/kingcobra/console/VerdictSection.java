@@ -4,6 +4,7 @@ import static org.kingcobra.console.Html.fact;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
@@ -34,8 +35,10 @@ import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.court.CourtCommands.Lifted;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.MoneyTrail;
 import org.kingcobra.court.Panel;
 import org.kingcobra.court.Verdict;
+import org.kingcobra.mac.Payment;
 
 /** The verdicts by their kind of evidence, each with its evidence, its error and its receipt; and the authority's lifts. */
 final class VerdictSection {
@@ -239,8 +242,59 @@ final class VerdictSection {
                         fact("Subject", Html.quoted(matter.subject())),
                         fact(matter.type().isPresent() ? "Request" : "Evidence", bytes(matter.request()))),
                 matter.reply().stream().map(reply -> fact("Reply", bytes(reply))),
+                matter.money().stream().flatMap(this::money),
                 IntStream.range(0, panels.size())
                         .mapToObj(round -> fact(round == 0 ? "Panel" : "Appeal", votes(panels.get(round)))));
+    }
+
+    private Stream<Html> money(MoneyTrail trail) {
+        return trail.disputed()
+                .map(disputed -> Stream.of(fact("Money", disputed(disputed)), fact("Trail", trail(trail))))
+                .orElseGet(
+                        () -> Stream.of(
+                                fact(
+                                        "Money",
+                                        "Missing: the ledger had no such escrow or payment between the two sides. That counts against nobody.")));
+    }
+
+    private Html disputed(MoneyTrail.Disputed money) {
+        String state = switch (money.state()) {
+            case IN_ESCROW -> "In escrow";
+            case REFUNDED -> "Already refunded";
+            case PAID -> "Already paid";
+        };
+        return Html.of(
+                "{} from {} for {}{}<small>{} when the case opened.</small>",
+                Html.number(money.amount()),
+                names.of(money.payer()),
+                names.of(money.payee()),
+                Html.when(!money.reference().isEmpty(), ": {}", Html.quoted(money.reference())),
+                state);
+    }
+
+    private Html trail(MoneyTrail trail) {
+        String end = switch (trail.end()) {
+            case ORIGIN -> "A case shows nothing earlier.";
+            case MISSING -> "The next hop is missing, because it had left the ledger. That counts against nobody.";
+            case TOO_LONG -> "The origin lies further back than a case shows. That counts against nobody.";
+            case PRIVATE -> "Only the panel and the readers of the payer's account see the trail.";
+        };
+        return Html.of(
+                "{}{}{}<small>{}</small>",
+                trail.coin().map(coin -> Html.of("<div>Coin {}.</div>", Long.toString(coin.serial()))),
+                Html.when(
+                        !trail.exchanges().isEmpty(),
+                        "<div>The payer split, merged or got change in payments {}.</div>",
+                        Joiner.on(", ").join(trail.exchanges())),
+                trail.origin()
+                        .map(origin -> Html.of(
+                                "<div>Payment {}: {} {} {}, {}.</div>",
+                                Long.toString(origin.number()),
+                                Html.number(origin.amount()),
+                                origin.kind() == Payment.Kind.MINTED ? "minted by" : "from",
+                                names.of(origin.from()),
+                                origin.time())),
+                end);
     }
 
     private static String error(Verdict.Decision decision) {

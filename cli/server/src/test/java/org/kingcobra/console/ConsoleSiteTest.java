@@ -32,6 +32,7 @@ import org.kingcobra.bft.admin.ClientRequests;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 
 /** The live pages and the warnings of a harness. The default reader is the mint, which sees every account and case. */
@@ -121,6 +122,21 @@ class ConsoleSiteTest {
             }
         }
         assertEquals(Set.of("/", "/case", "/channel", "/coin", "/key", "/payment"), escaping);
+    }
+
+    @Test
+    void casePageShowsTheMoneyAndKeepsItsTrailFromTheSeller() {
+        town.openMarket();
+        town.offer("mallory");
+        long number = town.cheat("mallory", "alice");
+        assertHas(open("/case/" + number), "In escrow when the case opened", "minted by");
+
+        harness.client("mallory").call(new Concede(number));
+        assertHas(open("/case/" + number), "In escrow when the case opened", "minted by");
+
+        reader = harness.client("mallory");
+        assertHas(open("/case/" + number), "In escrow when the case opened", "Only the panel");
+        assertLacks(open("/case/" + number), "minted by");
     }
 
     @Test

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "A judge program reads one JSON object from standard input, with the fields%noffence,"
-                    + " claimant, accused, subject, type, request and reply.",
+                    + " claimant, accused, subject, type, request, reply and money.",
             "It must print uphold, reject or abstain. See docs/how-to/arbitrate.md.%nTo run several"
                     + " arbiters, pass a comma-separated list of keys to --as."
         })

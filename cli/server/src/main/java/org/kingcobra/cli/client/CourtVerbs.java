@@ -1,5 +1,6 @@
 package org.kingcobra.cli.client;
 
+import com.google.common.base.Joiner;
 import com.google.common.primitives.Ints;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -36,6 +37,7 @@ import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.MoneyTrail;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.court.client.CourtReader;
 import org.kingcobra.court.client.Litigant;
@@ -168,7 +170,29 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                 + names.name(matter.accused()) + " phase=" + open.phase()
                 + (open.phase() == CourtCase.Phase.WAITING ? "" : " until=" + seconds(open.deadline()))
                 + " awaits="
-                + open.awaited().stream().map(names::name).collect(Collectors.joining(","));
+                + open.awaited().stream().map(names::name).collect(Collectors.joining(",")) + money(matter);
+    }
+
+    private String money(Matter matter) {
+        return matter.money().map(this::fields).orElse("");
+    }
+
+    private String fields(MoneyTrail trail) {
+        StringBuilder row = new StringBuilder();
+        trail.disputed()
+                .ifPresent(money -> row.append(" money=" + money.state() + " amount=" + money.amount() + " payer="
+                                + names.name(money.payer()))
+                        .append(money.reference().isEmpty() ? "" : " reference=" + SafeText.json(money.reference())));
+        trail.coin().ifPresent(coin -> row.append(" coin=").append(coin.serial()));
+        row.append(
+                trail.exchanges().isEmpty()
+                        ? ""
+                        : " exchanges=" + Joiner.on(',').join(trail.exchanges()));
+        trail.origin()
+                .ifPresent(origin -> row.append(" origin=" + origin.number() + " origin-kind=" + origin.kind()
+                        + " origin-from=" + names.name(origin.from()) + " origin-amount=" + origin.amount()
+                        + " origin-at=" + seconds(origin.time())));
+        return row + " trail=" + trail.end();
     }
 
     String row(Verdict verdict) {
@@ -178,7 +202,9 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                 + verdict.victim()
                         .map(victim -> (verdict.outcome().isPresent() ? " claimant=" : " victim=") + names.name(victim))
                         .orElse("")
-                + " at=" + seconds(verdict.at()) + " why=" + SafeText.json(verdict.explanation());
+                + " at=" + seconds(verdict.at())
+                + (verdict.ground() instanceof Verdict.Decision decision ? money(decision.matter()) : "") + " why="
+                + SafeText.json(verdict.explanation());
     }
 
     private static String seconds(Instant time) {

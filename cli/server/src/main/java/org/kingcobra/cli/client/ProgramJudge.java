@@ -8,6 +8,7 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.court.Matter;
+import org.kingcobra.court.MoneyTrail;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.client.Judge;
 
@@ -36,7 +37,8 @@ record ProgramJudge(ExternalProgram program) implements Judge {
             @Nullable String request,
             ByteString requestBase64,
             @Nullable String reply,
-            @Nullable ByteString replyBase64) {}
+            @Nullable ByteString replyBase64,
+            @Nullable MoneyTrail money) {}
 
     private static String json(Matter matter) {
         return JsonOutput.of(new Json(
@@ -48,7 +50,8 @@ record ProgramJudge(ExternalProgram program) implements Judge {
                 text(matter.request()),
                 matter.request(),
                 matter.reply().map(ProgramJudge::text).orElse(null),
-                matter.reply().orElse(null)));
+                matter.reply().orElse(null),
+                matter.money().orElse(null)));
     }
 
     private static @Nullable String text(ByteString bytes) {

@@ -13,13 +13,28 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.Matter;
+import org.kingcobra.court.MoneyTrail;
 import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.mac.CoinId;
 
 /** A judge's program that answers, fails or hangs. */
 class ProgramJudgeIT {
     private static final ClientId KEY = ServiceHarness.identity("bob").id();
-    private static final Matter MATTER =
-            new Matter("littering", KEY, KEY, "Is this litter?", Optional.empty(), ByteString.EMPTY, Optional.empty());
+    private static final MoneyTrail MONEY = new MoneyTrail(
+            Optional.of(new MoneyTrail.Disputed(MoneyTrail.State.IN_ESCROW, KEY, KEY, 10, "")),
+            Optional.of(new CoinId(7)),
+            List.of(5L),
+            Optional.empty(),
+            MoneyTrail.End.MISSING);
+    private static final Matter MATTER = new Matter(
+            "littering",
+            KEY,
+            KEY,
+            "Is this litter?",
+            Optional.empty(),
+            ByteString.EMPTY,
+            Optional.empty(),
+            Optional.of(MONEY));
 
     private static Vote judge(String script, Duration timeout) {
         return new ProgramJudge(new ExternalProgram(List.of("sh", "-c", script), timeout)).judge(MATTER);
@@ -36,6 +51,14 @@ class ProgramJudgeIT {
     @Test
     void programReadsTheMatterAndVotes() {
         assertEquals(Vote.UPHOLD, judge("grep -q littering && echo Uphold", Duration.ofMinutes(1)));
+    }
+
+    @Test
+    void programReadsTheMoneyAndThatAHopIsMissing() {
+        String money = """
+                "money":{"disputed":{"state":"IN_ESCROW","payer":"%1$s","payee":"%1$s","amount":10,"reference":""},\
+                "coin":{"serial":7},"exchanges":[5],"origin":null,"end":"MISSING"}""".formatted(KEY.toHex());
+        assertEquals(Vote.REJECT, judge("grep -qF '" + money + "' && echo reject", Duration.ofMinutes(1)));
     }
 
     @Test

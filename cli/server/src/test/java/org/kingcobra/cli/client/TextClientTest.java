@@ -213,10 +213,11 @@ class TextClientTest {
                 bob reply $R hallo => OK .*
                 alice#1 dispute $R => OK case=1
                 alice#1 dispute $R => OK case=1
-                alice cases => OK case=1 offence="poor goods" claimant=alice accused=bob phase=ANSWER until=2023-11-14T23:13:20Z awaits=bob
+                alice cases => OK case=1 offence="poor goods" claimant=alice accused=bob phase=ANSWER until=2023-11-14T23:13:20Z awaits=bob money=IN_ESCROW amount=20 payer=alice reference="order .*" coin=18 exchanges=8 origin=2 origin-kind=MINTED .* origin-amount=100 .* trail=ORIGIN
+                bob cases => OK case=1 .* awaits=bob money=IN_ESCROW amount=20 payer=alice reference="order [^"]*" trail=PRIVATE
                 alice appeal 1 => REFUSED WRONG_PHASE the case is in the phase ANSWER
                 bob concede 1 => OK conceded=1
-                alice verdicts => OK verdict=1 accused=bob evidence=TESTIMONY outcome=CONCEDED claimant=alice .* is conceded."
+                alice verdicts => OK verdict=1 accused=bob evidence=TESTIMONY outcome=CONCEDED claimant=alice .* trail=ORIGIN why=.* is conceded."
                 alice verdicts 2 => REFUSED VERDICT_UNKNOWN
                 alice members bob => OK member=bob name="Bob" standing=GOOD bond=100 qos=0.507
                 bob balance => OK 80

@@ -112,7 +112,7 @@ public final class ColdChain {
         Log log = change(id, Stage.DISPUTED, call).log();
         String summary = log.minutes() + " minutes, peak " + log.peakCelsius().map(BigDecimal::toPlainString).orElse("unknown") + ", faulty " + log.faultyProbes();
         String question = (isByCarrier ? "Does shipment " + id + " lack proof that it was" : "Was shipment " + id) + " late, lost or spoiled in transit?";
-        return claims.open(call, new Dispute(id, isByCarrier), isByCarrier ? shipper : carrier, question, summary + (hasHeard(id, Stage.CONFIRMED, call) ? "" : INCOMPLETE) + "\n" + complaint);
+        return claims.about(get(id).escrow()).open(call, new Dispute(id, isByCarrier), isByCarrier ? shipper : carrier, question, summary + (hasHeard(id, Stage.CONFIRMED, call) ? "" : INCOMPLETE) + "\n" + complaint);
     }
 
     private void award(Dispute dispute, int percent, Invocation call) {

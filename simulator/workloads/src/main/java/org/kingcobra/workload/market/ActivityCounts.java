@@ -26,7 +26,11 @@ final class ActivityCounts {
         /** Batches after which a case has waited for its redrawn panel. */
         WAITS,
         /** Verdicts that the handler of a service has got. */
-        SERVICE_VERDICTS
+        SERVICE_VERDICTS,
+        /** Cases whose money trail lacks no hop. */
+        TRAILS,
+        /** Cases whose money trail ends at a hop that has left the ledger. */
+        MISSING_HOPS
     }
 
     private final EnumMap<Kind, Long> counts = new EnumMap<>(Kind.class);

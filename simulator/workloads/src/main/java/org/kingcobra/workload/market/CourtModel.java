@@ -51,6 +51,7 @@ import org.kingcobra.court.Panel.Ballot;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.court.Verdict.Outcome;
+import org.kingcobra.mac.Hop;
 import org.kingcobra.mac.LedgerService;
 import org.kingcobra.mac.Money;
 import org.kingcobra.market.MarketCommands.RegisterOffer;
@@ -112,6 +113,7 @@ final class CourtModel {
 
     private final ActivityCounts tally;
     private final RunningTime running;
+    private final MoneyTrailModel trails;
     private final List<Wrong> wrong = new ArrayList<>();
 
     /** In the order of their replies, until the test has taken them. */
@@ -145,6 +147,7 @@ final class CourtModel {
     CourtModel(ActivityCounts tally, RunningTime running) {
         this.running = running;
         this.tally = tally;
+        trails = new MoneyTrailModel(tally, what -> wrong.add(new Wrong(InvariantId.CORRECT_REPLIES, what)));
     }
 
     List<Wrong> takeWrong() {
@@ -211,6 +214,10 @@ final class CourtModel {
         trades.put(request.id(), trade);
     }
 
+    void saw(List<Hop> newHops) {
+        trails.saw(newHops);
+    }
+
     private boolean isSuspended(ClientId key, long nowMicros) {
         return nowMicros < suspendedUntilMicros.getOrDefault(key, 0L);
     }
@@ -271,6 +278,7 @@ final class CourtModel {
                     .ifPresent(this::miscounted);
         }
         tally.decided(decision);
+        trails.published(number, decision);
         boolean isWhole = decision.claimantPercent() == (decision.outcome().isForClaimant() ? WHOLE_PERCENT : 0);
         if (!hasGround(number, decision) || isWhole == (decision.outcome() == Outcome.SPLIT)) {
             miscounted("case " + number + " is " + decision.outcome() + " with " + decision.claimantPercent()
@@ -368,6 +376,7 @@ final class CourtModel {
             broken("the court's account holds " + held + ", and the court owes " + court.liabilities());
         }
         openCases.forEach(number -> checkDeadline(number, executor));
+        trails.checkVerdicts(executor);
         undelivered.values().stream()
                 .filter(verdict -> micros(verdict.at()) < executor.agreedTimeMicros())
                 .forEach(verdict -> broken("verdict " + verdict.number() + " has not reached its service"));
@@ -399,6 +408,7 @@ final class CourtModel {
             return;
         }
         CourtCase open = found.get();
+        trails.saw(open, executor);
         if (open.phase() == CourtCase.Phase.WAITING) {
             if (open.panel().seats() < open.panel().rollSize()) {
                 broken("case " + number + " waits, and its panel is not drawn anew: " + open.panel());

@@ -35,7 +35,7 @@ public final class DisputingService {
         service.command(Complain.class, (complaint, call) -> {
             long id = call.nextId();
             EscrowId price = call.call(new Money.Hold(complaint.accused, PRICE)).escrow();
-            long number = claims.open(call, id, complaint.accused, "Was the work poor?", complaint.work);
+            long number = claims.about(price).open(call, id, complaint.accused, "Was the work poor?", complaint.work);
             jobs.put(id, new DisputedJob(price, number));
             return number;
         });

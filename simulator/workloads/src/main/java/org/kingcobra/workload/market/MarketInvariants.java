@@ -174,6 +174,7 @@ final class MarketInvariants implements Check {
     private void money(Executed event) {
         LedgerService ledger = event.executor().service(LedgerService.class);
         List<Hop> hops = newHops(ledger);
+        known.model().court.saw(hops);
         for (Settled settled : known.model().takeSettled()) {
             Optional<ClientId> owner = ledger.owner(settled.coin());
             if (!owner.equals(Optional.of(settled.owner()))

@@ -38,6 +38,8 @@ final class MarketSession implements Session {
     /** A party or a panel has this many clock readings for a step. That is enough in most cases, but not in all. */
     private static final int READINGS_PER_STEP = 6;
 
+    private static final int READINGS_PER_RETENTION = 12;
+
     private final Setting setting;
     private final ActivityCounts tally;
     private final Participant.Activities activities;
@@ -62,7 +64,7 @@ final class MarketSession implements Session {
         long responseMicros =
                 Longs.constrainToRange(READINGS_PER_STEP * calendar.readingMicros(), 1_000, MarketLimits.DAY_MICROS);
         return ImmutableList.of(
-                Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP)),
+                Ledger.mount(ledger(authority)),
                 FusionService.MOUNT,
                 MarketService.mount(authority),
                 Court.mount(CourtRules.defaults(authority, setting.clients())
@@ -70,6 +72,14 @@ final class MarketSession implements Session {
                         .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))),
                 IdempotencyService.mount(MarketModel.ID_RETENTION),
                 DisputingService.MOUNT);
+    }
+
+    /** In every second run, payments leave the ledger so soon that the trails of some cases lack a hop. */
+    private LedgerConfiguration ledger(ClientId authority) {
+        LedgerConfiguration defaults = LedgerConfiguration.defaults(authority, SUPPLY_CAP);
+        boolean isShort = setting.genesis().groupId().bytes().byteAt(1) % 2 == 0;
+        Duration retention = Duration.of(READINGS_PER_RETENTION * calendar.readingMicros(), ChronoUnit.MICROS);
+        return isShort ? defaults.withRetention(retention) : defaults;
     }
 
     @Override

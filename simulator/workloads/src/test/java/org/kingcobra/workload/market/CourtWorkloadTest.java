@@ -33,7 +33,14 @@ class CourtWorkloadTest {
 
     private static boolean hasReachedAll(ActivityCounts tally) {
         return tally.outcomes().containsAll(EnumSet.complementOf(EnumSet.of(Outcome.UNJUDGED, Outcome.DISMISSED)))
-                && Stream.of(Kind.APPEALS, Kind.WAITS, Kind.SERVICE_VERDICTS, Kind.ALARMS, Kind.CONVICTIONS)
+                && Stream.of(
+                                Kind.APPEALS,
+                                Kind.WAITS,
+                                Kind.SERVICE_VERDICTS,
+                                Kind.ALARMS,
+                                Kind.CONVICTIONS,
+                                Kind.TRAILS,
+                                Kind.MISSING_HOPS)
                         .allMatch(kind -> tally.of(kind) > 0);
     }
 }
