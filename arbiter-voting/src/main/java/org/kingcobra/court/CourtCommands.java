@@ -31,6 +31,7 @@ public final class CourtCommands {
 
     /**
      * Locks a bond and makes the client a member. A member tops up its bond, changes its name, and stays if it was leaving.
+     * Only adding to a bond that has the minimum needs room in the storage quota.
      *
      * @param name 1 to 64 characters, which need not be unique
      * @param bond the whole bond, if it is to exceed {@link CourtRules#bond}. The excess covers warranties

@@ -36,6 +36,9 @@ public final class CourtLimits {
     /** How many records of lifted sentences are kept. */
     public static final int LIFTS = 1_024;
 
+    /** The most disputes of other services that a client with a full storage quota opens within {@link CourtRules#MEMORY}. */
+    public static final int CLAIMS_WITHOUT_ROOM = 8;
+
     public static final int CITATIONS_PER_MEMBER = 128;
 
     /** The most prices of one type that a day's notes compare. */

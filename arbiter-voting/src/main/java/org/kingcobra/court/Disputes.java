@@ -289,7 +289,8 @@ public final class Disputes<K> {
      * @return the number of the case, which the parties need for their steps
      * @throws RefusedException with {@link CourtStatus#ALREADY_DISPUTED},
      *     {@link CourtStatus#ACCUSES_ITSELF}, {@link CourtStatus#CLAIM_MALFORMED}, or with the ledger's refusal of the fee.
-     *     The claimant needs room in its storage quota, except for its only open dispute with at most 1 KiB of evidence.
+     *     The claimant needs room in its storage quota, except for its only open dispute with at most 1 KiB of evidence,
+     *     eight times in 30 days.
      *     Before the first clock reading, as in a new {@code ServiceHarness}, the
      *     refusal is {@link CourtStatus#AGREED_TIME_UNKNOWN}
      */

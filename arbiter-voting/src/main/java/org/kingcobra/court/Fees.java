@@ -74,9 +74,11 @@ final class Fees {
      * least the first fee. After a split, each party then bears the fees that it has paid.
      *
      * @param warranty the warranty that the accused has lost, which is in the treasury
+     * @param lastStep often an arbiter's vote. The payments count against the claimant's storage quota instead
      */
-    void settle(CourtCase open, Verdict.Outcome outcome, long warranty, Invocation call) {
+    void settle(CourtCase open, Verdict.Outcome outcome, long warranty, Invocation lastStep) {
         Matter matter = open.matter();
+        Invocation call = lastStep.onBehalfOf(matter.claimant());
         if (outcome.isForClaimant()) {
             long shortfall = open.hasSat() ? takeShortfall(open, warranty) : 0;
             payVoters(open, outcome, matter.accused(), warranty + shortfall, call);

@@ -2,6 +2,7 @@ package org.kingcobra.court;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -24,11 +25,16 @@ final class ServiceDisputes {
 
     private record Delivery(long caseNumber, String owner) {}
 
+    private record ExemptionEnd(ClientId claimant) {}
+
     private final Members members;
     private final Fees fees;
 
     /** Counts each dispute until its verdict is delivered. */
     private final ServiceMap<ClientId, Integer> openCounts;
+
+    /** Counts the recent disputes for which a client had no room. */
+    private final ServiceMap<ClientId, Integer> exemptCounts;
 
     private final ServiceMap<Long, Verdict> undelivered;
 
@@ -37,7 +43,9 @@ final class ServiceDisputes {
         this.fees = fees;
         openCounts = service.map("open-disputes", ClientId.class, Integer.class);
         undelivered = service.map("undelivered-verdicts", Long.class, Verdict.class);
+        exemptCounts = service.map("disputes-without-room", ClientId.class, Integer.class);
         service.timer(Delivery.class, this::deliver);
+        service.timer(ExemptionEnd.class, (end, call) -> count(exemptCounts, end.claimant, -1));
     }
 
     Claim claim(Offence.Ask ask, Invocation call) {
@@ -60,11 +68,8 @@ final class ServiceDisputes {
                 ask.evidence(),
                 Optional.empty(),
                 /* money= */ Optional.empty());
-        if (ask.evidence().size() > SHORT_EVIDENCE_BYTES || openCounts.contains(call.client())) {
-            call.requireQuota(
-                    (long) CASE_BYTES + ask.question().length() + ask.evidence().size());
-        }
-        count(call.client(), 1);
+        requireRoom(ask, call);
+        count(openCounts, call.client(), 1);
         CourtRules rules = members.rules();
         CaseTerms terms = new CaseTerms(rules.feePerSeat(), rules.responseTimeFor(ask.responseTime()));
         String owner = call.callerName().orElseThrow();
@@ -75,9 +80,26 @@ final class ServiceDisputes {
         return new Claim(number, matter, money, Optional.empty(), Optional.empty(), terms, owner, ask.allowsSplit());
     }
 
-    private void count(ClientId claimant, int change) {
-        if (openCounts.update(claimant, 0, open -> open + change) == 0) {
-            openCounts.remove(claimant);
+    /** The payments of a case outlast it, so a client that concedes to itself could otherwise fill the store for free. */
+    private void requireRoom(Offence.Ask ask, Invocation call) {
+        ClientId claimant = call.client();
+        try {
+            call.requireQuota(
+                    (long) CASE_BYTES + ask.question().length() + ask.evidence().size());
+        } catch (RefusedException full) {
+            if (ask.evidence().size() > SHORT_EVIDENCE_BYTES
+                    || openCounts.contains(claimant)
+                    || exemptCounts.getOrDefault(claimant, 0) >= CourtLimits.CLAIMS_WITHOUT_ROOM) {
+                throw full;
+            }
+            count(exemptCounts, claimant, 1);
+            call.after(CourtRules.MEMORY, new ExemptionEnd(claimant));
+        }
+    }
+
+    private static void count(ServiceMap<ClientId, Integer> counts, ClientId claimant, int change) {
+        if (counts.update(claimant, 0, old -> old + change) == 0) {
+            counts.remove(claimant);
         }
     }
 
@@ -92,7 +114,7 @@ final class ServiceDisputes {
     /** The timer's client is the claimant. */
     private void deliver(Delivery delivery, Invocation call) {
         Verdict verdict = undelivered.remove(delivery.caseNumber).orElseThrow();
-        count(call.client(), -1);
+        count(openCounts, call.client(), -1);
         call.deliver(delivery.owner, new Disputes.Decided(verdict));
     }
 }

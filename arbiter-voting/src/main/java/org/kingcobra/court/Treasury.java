@@ -26,11 +26,12 @@ final class Treasury {
         service.timer(DebtDue.class, this::payOut);
     }
 
-    /** Takes an amount from the command's client, or refuses for lack of money. No quota refuses the court its account. */
+    /** Takes an amount from the command's client, or refuses for lack of money. No quota applies, so the caller must bound how often. */
     void collect(long amount, String reference, Invocation call) {
         call.withoutQuota(() -> call.call(new Money.Pay(ACCOUNT, amount, reference)));
     }
 
+    /** The ledger stores the payment for its whole retention, and charges that to the invocation's client. */
     void pay(ClientId payee, long amount, Invocation call) {
         if (amount > 0) {
             if (!debts.contains(payee)) {

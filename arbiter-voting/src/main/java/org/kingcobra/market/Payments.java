@@ -101,11 +101,12 @@ final class Payments {
         call.require(!isRefunded(escrow(id), call), LedgerStatus.ESCROW_UNKNOWN, MarketReason.PRICE_REFUNDED.with());
     }
 
-    /** The court gets the whole fee, or the buyer's dispute is refused. */
+    /** The court gets the whole fee, or the buyer's dispute is refused. An order has one dispute, so that needs no room. */
     private void payFee(PayFee order, Invocation call) {
         HeldMoney held = escrows.get(order.request).orElseThrow();
         if (isRefunded(held.fee, call)) {
-            call.call(new Money.Pay(Money.account(MarketCourt.COURT_TAG), held.feeAmount, "dispute fee"));
+            Money.Pay fee = new Money.Pay(Money.account(MarketCourt.COURT_TAG), held.feeAmount, "dispute fee");
+            call.withoutQuota(() -> call.call(fee));
         } else {
             held.fee.ifPresent(id -> call.call(new Money.Release(id)));
         }

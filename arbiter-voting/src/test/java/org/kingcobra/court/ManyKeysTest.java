@@ -150,7 +150,7 @@ class ManyKeysTest {
             market.harness.advance(Duration.ofSeconds(1));
         }
         List<Verdict> kept = accused.call(new CourtCommands.ListDecisions(Long.MAX_VALUE));
-        assertEquals(List.of(9, honest), List.of(kept.size(), kept.get(8).number()));
+        assertEquals(List.of(8, honest), List.of(kept.size(), kept.get(7).number()));
     }
 
     @Test
