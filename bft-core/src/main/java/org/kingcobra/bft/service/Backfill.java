@@ -12,6 +12,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.untyped.Context;
+import org.kingcobra.bft.internal.execution.untyped.DueWork;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.storage.state.ReplicatedCell;
 import org.kingcobra.bft.internal.storage.store.SortKey;
@@ -135,7 +136,7 @@ final class Backfill<K, V> {
     private boolean rewrite(SortKey key, StoredValue<V> stored, Ordered reading, Context context) {
         Supplier<String> during =
                 () -> "the backfill of " + map.name() + " at " + map.keyCodec().decode(key);
-        Reply reply = context.attempt(reading, "(migration)", during, own -> {
+        Reply reply = context.attempt(reading, new DueWork.Migration(map.name()), during, own -> {
             map.work().count(-OVERDRAFT_STEPS);
             try {
                 map.rewrite(key, stored);

@@ -24,6 +24,7 @@ import org.kingcobra.bft.internal.execution.session.ClientSession;
 import org.kingcobra.bft.internal.execution.session.ClientTable;
 import org.kingcobra.bft.internal.execution.session.EnvelopeExecution;
 import org.kingcobra.bft.internal.execution.session.SessionCodec;
+import org.kingcobra.bft.internal.execution.untyped.DueWork;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.execution.untyped.Service;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
@@ -49,6 +50,7 @@ final class BatchExecution {
     private final List<BatchOutcome.Answer> events = new ArrayList<>();
     private final List<EnvelopeWork> workDone = new ArrayList<>();
     private final WorkShares shares;
+    private final EffectTrace trace = new EffectTrace();
 
     /** The requests of users that the current envelope has run, by the index of their operation. */
     private final Map<Integer, UserRequest> users = new LinkedHashMap<>();
@@ -209,13 +211,16 @@ final class BatchExecution {
     /** Reports an operation that has its final reply. If a user has signed it, its id is spent, also by a refusal. */
     private Reply reported(Envelope envelope, int index, Reply reply) {
         UserRequest user = users.isEmpty() ? null : users.get(index);
+        List<ServiceEffect> effects = trace.takeSince(0);
         if (EnvelopeExecution.isPutOff(reply)) {
             users.remove(index);
         } else if (user != null) {
             user.spendId(env.state());
             env.journal().commit();
+            listener.caused(effects);
             listener.executed(user.id(), user.operation(), reply);
         } else {
+            listener.caused(effects);
             listener.executed(envelope.operationId(index), envelope.operations().get(index), reply);
         }
         return reply;
@@ -276,6 +281,7 @@ final class BatchExecution {
             CoreCommands.recallOf(operation).ifPresent(recall -> answerAgain(envelope.sender(), recall));
         } else {
             env.journal().undoTo(mark);
+            trace.undoTo(0);
         }
         if (!CoreCommands.isCheckpointRequest(operation)) {
             env.requests().end(reply, reply.effective() && now() == timeBefore ? transition.publications() : List.of());
@@ -296,7 +302,7 @@ final class BatchExecution {
         // The executor's own commands concern keys, and a service sees only the key's client.
         Ordered command =
                 tag == CoreCommands.TAG ? signed : signed.as(env.state().parties.clientOf(signed.client()));
-        CommandContext context = new CommandContext(env, command);
+        CommandContext context = new CommandContext(env, command, trace);
         if (tag == CoreCommands.TAG) {
             env.meter().name(RequestKind.COMMAND, CoreState.NAME, "(untyped)");
             return guarded(CoreState.NAME, context, () -> runCoreCommand(command, context));
@@ -319,6 +325,7 @@ final class BatchExecution {
     @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
     private Transition guarded(String service, CommandContext context, Supplier<Transition> call) {
         int mark = env.journal().mark();
+        int traced = trace.mark();
         WorkMeter work = env.journal().work();
         try {
             Transition transition = call.get();
@@ -326,6 +333,7 @@ final class BatchExecution {
         } catch (Throwable thrown) {
             stopUnlessCommon(thrown);
             env.journal().undoTo(mark);
+            trace.undoTo(traced);
             if (work.isExhausted() && context.isUndoable()) {
                 return Transition.PUT_OFF;
             }
@@ -365,7 +373,7 @@ final class BatchExecution {
         env.state()
                 .sweeps
                 .takeStep(env.services())
-                .ifPresent(step -> guarded(CoreState.NAME, new CommandContext(env, reading), () -> {
+                .ifPresent(step -> guarded(CoreState.NAME, new CommandContext(env, reading, trace), () -> {
                     step.run();
                     return new Transition(Reply.DONE, List.of());
                 }));
@@ -380,7 +388,8 @@ final class BatchExecution {
     }
 
     private Transition notifyOfTime(int position, Ordered cause, CommandContext.TimeCallback callback) {
-        CommandContext context = new CommandContext(env, cause);
+        CommandContext context = new CommandContext(env, cause, trace);
+        int traced = trace.mark();
         Transition call = guarded(env.services().name(position), context, () -> {
             long stepsBefore = env.journal().work().stepsLeft();
             Reply reply = context.notifyOfTime(position, callback);
@@ -391,7 +400,29 @@ final class BatchExecution {
             return new Transition(reply, context.publications());
         });
         env.requests().end(call.reply(), call.publications());
+        traceAsRuns(position, cause, call.reply(), trace.takeSince(traced));
         return call;
+    }
+
+    /** Work outside a timer, an expiry or a migration becomes a run of its own, if it has an effect or has failed. */
+    private void traceAsRuns(int position, Ordered cause, Reply reply, List<ServiceEffect> effects) {
+        List<ServiceEffect> direct = new ArrayList<>();
+        for (ServiceEffect effect : effects) {
+            if (effect instanceof ServiceEffect.Run) {
+                trace.add(effect);
+            } else {
+                direct.add(effect);
+            }
+        }
+        if (!direct.isEmpty() || !reply.isDone()) {
+            trace.add(new ServiceEffect.Run(
+                    env.services().name(position),
+                    new DueWork.Clock(),
+                    DueWork.NO_CLIENT,
+                    cause.agreedTimeMicros(),
+                    reply,
+                    direct));
+        }
     }
 
     private Ordered at(long agreedTimeMicros, Ordered command) {

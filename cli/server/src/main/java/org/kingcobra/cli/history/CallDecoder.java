@@ -4,6 +4,8 @@ import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,15 +18,23 @@ import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.authority.AuthorityCommands;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.ServiceEffect;
+import org.kingcobra.bft.internal.execution.typed.ReadEvents;
+import org.kingcobra.bft.internal.execution.untyped.DueWork;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.wire.CoreCommandProto;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.group.OrderedRequest;
+import org.kingcobra.cli.history.ListedLine.ShownCall;
+import org.kingcobra.cli.history.ListedLine.ShownEffect;
+import org.kingcobra.cli.history.ListedLine.ShownEvent;
+import org.kingcobra.cli.history.ListedLine.ShownRun;
 import org.kingcobra.http.internal.JsonDecoder;
 
 /** Turns requests and answers into JSON, by the services' newest schema. Any client may have written the bytes. */
@@ -35,7 +45,8 @@ public final class CallDecoder {
      * @param type any text, if the group has refused the request
      * @param entry present if the request and its answer are JSON of the entry's types
      */
-    public record Shown(AuditedCall call, String type, String request, String answer, Optional<ApiSchema.Entry> entry) {
+    public record Shown(AuditedCall call, String type, String request, String answer, Optional<ApiSchema.Entry> entry)
+            implements ListedLine.Cause {
         /** A query may also be sent as a command. */
         public String kind() {
             return isQuery() ? "query" : Ascii.toLowerCase(call.kind().name());
@@ -45,17 +56,15 @@ public final class CallDecoder {
             return entry.filter(known -> known.kind() == ApiSchema.Kind.QUERY).isPresent();
         }
 
-        String text() {
+        @Override
+        public String text() {
             Requester caller = call.signed().caller();
             return call.batch() + " " + TIME.format(call.time()) + " "
-                    + caller.party().map(party -> party + "/").orElse("")
-                    + caller.client().abbreviated()
+                    + nameOf(caller)
                     + (call.key().equals(caller.client())
                             ? ""
                             : ":" + call.key().abbreviated())
-                    + " " + OrderedRequest.word(type) + " " + request + " -> "
-                    + OrderedRequest.word(call.reply().statusName())
-                    + (answer.equals(NULL) ? "" : " " + answer)
+                    + " " + OrderedRequest.word(type) + " " + request + outcome(call.reply(), answer)
                     + call.requestId()
                             .map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + SafeText.json(id) + ")")
                             .orElse("")
@@ -64,18 +73,22 @@ public final class CallDecoder {
                             : (call.isRepeat() ? " (repeats" : " (approves") + " proposal " + call.proposal() + ")");
         }
 
+        @Override
+        public String jsonFields() {
+            return jsonFields(/* knowsClient= */ true);
+        }
+
         /** A receipt holds only the key, and not its client. */
-        String json(boolean knowsClient) {
-            return "{\"batch\":" + call.batch() + ",\"time\":\"" + call.time() + "\",\"caller\":"
+        String jsonFields(boolean knowsClient) {
+            return "\"batch\":" + call.batch() + ",\"time\":\"" + call.time() + "\",\"caller\":"
                     + (knowsClient ? SafeText.json(call.caller()) : NULL) + ",\"key\":\""
                     + call.key().toHex() + "\",\"party\":"
                     + call.signed().caller().party().map(SafeText::json).orElse(NULL)
-                    + ",\"kind\":\"" + kind() + "\",\"type\":" + SafeText.json(type) + ",\"request\":" + request
-                    + ",\"status\":" + SafeText.json(call.reply().statusName()) + ",\"answer\":" + answer
+                    + ",\"kind\":\"" + kind() + "\"," + jsonOf(type, request, call.reply(), answer)
                     + ",\"requestId\":"
                     + call.requestId().map(SafeText::json).orElse(NULL)
                     + ",\"isRepeat\":" + call.isRepeat() + ",\"proposal\":"
-                    + (call.proposal() == 0 ? NULL : Long.toString(call.proposal())) + "}";
+                    + (call.proposal() == 0 ? NULL : Long.toString(call.proposal()));
         }
     }
 
@@ -86,16 +99,50 @@ public final class CallDecoder {
     /** The group may have refused a request unread. A larger one stays bytes, because a long number takes quadratic time. */
     private static final int REFUSED_BYTES_MAX = 64 << 10;
 
+    private record Declared(String service, Declaration.Kind kind, String name) {}
+
     private final ApiSchema schema;
+
+    /** It also has the requests that only services may send, which clients do not see. */
+    private final ApiSchema nestedSchema;
+
+    private final Map<String, ApiSchema.Entry> nestedRequests = new HashMap<>();
     private final Map<String, ApiSchema.Entry> requests = new HashMap<>();
+    private final Map<String, ApiSchema.Entry> events = new HashMap<>();
+    private final Map<Declared, DeclaredJson> declared = new HashMap<>();
     private final Map<Integer, String> services = new HashMap<>();
 
     CallDecoder(List<Mount> mounts) {
-        schema = Services.schema(StandardServices.withClientRequests(mounts), RecordCodec.NEWEST);
-        schema.entries().stream()
-                .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT)
-                .forEach(entry -> requests.put(entry.name(), entry));
+        List<Mount> all = StandardServices.withClientRequests(mounts);
+        schema = Services.schema(all, RecordCodec.NEWEST);
+        schema.entries()
+                .forEach(entry -> (entry.kind() == ApiSchema.Kind.EVENT ? events : requests).put(entry.name(), entry));
         mounts.forEach(mount -> services.put(mount.tag(), mount.name()));
+        ApiSchema.Builder nested = new ApiSchema.Builder();
+        for (Mount mount : all) {
+            Services.declarations(mount).stream()
+                    .sorted(Comparator.comparingInt(Declaration::since)) // A later handler's types count.
+                    .forEach(each -> declare(mount.name(), each, nested));
+        }
+        nestedSchema = nested.build();
+        nestedSchema.entries().forEach(entry -> nestedRequests.put(entry.name(), entry));
+    }
+
+    private void declare(String service, Declaration each, ApiSchema.Builder nested) {
+        switch (each.kind()) {
+            case TIMER, MAP ->
+                declared.put(new Declared(service, each.kind(), each.name()), new DeclaredJson(service, each));
+            case COMMAND, QUERY ->
+                nested.add(
+                        each.name(),
+                        new ApiSchema.Builder.Added(
+                                service,
+                                ApiSchema.Kind.valueOf(each.kind().name()),
+                                RecordCodec.NEWEST,
+                                each.type(),
+                                each.result()));
+            default -> {}
+        }
     }
 
     Shown show(AuditedCall call) {
@@ -118,21 +165,96 @@ public final class CallDecoder {
                     services.getOrDefault(request.service(), "tag-" + request.service()),
                     bytes(request.payload()));
         }
-        Optional<ApiSchema.Entry> entry = Optional.ofNullable(
-                        requests.get(named.get().name()))
-                .filter(unused -> !reply.is(CoreStatus.MALFORMED_COMMAND) && !reply.is(CoreStatus.TYPES_DIFFER))
-                .filter(unused -> reply.effective() || request.payload().size() <= REFUSED_BYTES_MAX);
+        Typed typed = typed(schema, requests, named.get(), reply);
+        return new Shown(call, named.get().name(), typed.request, typed.answer, typed.entry);
+    }
+
+    /** @param entry present if the request and its answer are JSON of the entry's types */
+    private record Typed(String request, String answer, Optional<ApiSchema.Entry> entry) {}
+
+    private static Typed typed(
+            ApiSchema schema, Map<String, ApiSchema.Entry> requests, NamedRequest named, Reply reply) {
+        Optional<ApiSchema.Entry> entry = Optional.ofNullable(requests.get(named.name()))
+                .filter(unused -> reply.effective() || named.body().size() <= REFUSED_BYTES_MAX)
+                .filter(unused -> !reply.is(CoreStatus.MALFORMED_COMMAND) && !reply.is(CoreStatus.TYPES_DIFFER));
         Optional<String> body =
-                entry.flatMap(known -> JsonDecoder.decoded(schema, named.get().body(), unused -> known.type()));
+                entry.flatMap(known -> JsonDecoder.decoded(schema, named.body(), unused -> known.type()));
         Optional<String> answer = entry.filter(unused -> reply.isDone())
                 .flatMap(known -> JsonDecoder.decoded(
                         schema, reply.result(), unused -> known.answer().orElseThrow()));
-        return new Shown(
-                call,
-                named.get().name(),
-                body.orElseGet(() -> bytes(named.get().body())),
+        return new Typed(
+                body.orElseGet(() -> bytes(named.body())),
                 answer.orElseGet(() -> explanation(reply)),
                 entry.filter(unused -> body.isPresent() && answer.isPresent()));
+    }
+
+    ShownRun show(long batch, ServiceEffect.Run run, Requester owner) {
+        if (run.work() instanceof DueWork.Timer timer) {
+            String record = find(run.service(), Declaration.Kind.TIMER, timer.name())
+                    .map(json -> json.ofBytes(timer.body()))
+                    .orElseGet(() -> bytes(timer.body()));
+            return new ShownRun(batch, run, owner, "timer", timer.name(), record);
+        } else if (run.work() instanceof DueWork.Expiry expiry) {
+            String key = find(run.service(), Declaration.Kind.MAP, expiry.map())
+                    .map(json -> json.ofValue(expiry.key()))
+                    .orElse(NULL);
+            return new ShownRun(batch, run, owner, "expiry", expiry.map(), key);
+        } else if (run.work() instanceof DueWork.Migration migration) {
+            return new ShownRun(batch, run, owner, "migration", migration.map(), NULL);
+        }
+        return new ShownRun(batch, run, owner, "clock", "onTime", NULL);
+    }
+
+    private Optional<DeclaredJson> find(String service, Declaration.Kind kind, String name) {
+        return Optional.ofNullable(declared.get(new Declared(service, kind, name)));
+    }
+
+    /** It omits the queries that were answered, because they have no effect. */
+    List<ShownEffect> show(List<ServiceEffect> effects) {
+        List<ShownEffect> shown = new ArrayList<>();
+        for (ServiceEffect effect : effects) {
+            if (effect instanceof ServiceEffect.Event event) {
+                shown.add(show(event));
+            } else if (effect instanceof ServiceEffect.Call call) {
+                NamedRequest named =
+                        NamedRequest.decode(call.payload()).orElseGet(() -> new NamedRequest("", call.payload()));
+                Typed typed = typed(nestedSchema, nestedRequests, named, call.reply());
+                if (typed.entry
+                        .filter(known -> known.kind() == ApiSchema.Kind.QUERY)
+                        .isEmpty()) {
+                    shown.add(new ShownCall(call, named.name(), typed.request, typed.answer, show(call.effects())));
+                }
+            }
+        }
+        return shown;
+    }
+
+    private ShownEvent show(ServiceEffect.Event event) {
+        String type = ReadEvents.nameOf(event.topic());
+        String json = Optional.ofNullable(events.get(type))
+                .flatMap(known -> JsonDecoder.decoded(schema, event.payload(), unused -> known.type()))
+                .orElseGet(() -> bytes(event.payload()));
+        return new ShownEvent(event.service(), type, subjectOf(event), json);
+    }
+
+    static String subjectOf(ServiceEffect.Event event) {
+        int slash = event.topic().indexOf('/');
+        return slash < 0 ? "" : event.topic().substring(slash + 1);
+    }
+
+    static String nameOf(Requester client) {
+        return client.party().map(party -> party + "/").orElse("")
+                + client.client().abbreviated();
+    }
+
+    static String outcome(Reply reply, String answer) {
+        return " -> " + OrderedRequest.word(reply.statusName()) + (answer.equals(NULL) ? "" : " " + answer);
+    }
+
+    /** The members of a JSON object that commands, runs and nested calls have in common. */
+    static String jsonOf(String type, String request, Reply reply, String answer) {
+        return "\"type\":" + SafeText.json(type) + ",\"request\":" + request + ",\"status\":"
+                + SafeText.json(reply.statusName()) + ",\"answer\":" + answer;
     }
 
     private static String inWords(ByteString change) {
@@ -148,7 +270,7 @@ public final class CallDecoder {
     }
 
     /** A service's refusal carries its own name, which the status shows already. */
-    private static String explanation(Reply reply) {
+    static String explanation(Reply reply) {
         if (reply.isDone() || !reply.result().isValidUtf8()) {
             return bytes(reply.result());
         }

@@ -5,15 +5,18 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.admin.ClientRequests.ReplaceKey;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.untyped.NamedRequest;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
@@ -21,25 +24,27 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.OrderedRequest;
 import picocli.CommandLine.Option;
 
-/** The options that choose commands. A command must match each option that is given, in one of its values. */
+/** The options that choose commands and runs. A line must match each option that is given, in one of its values. */
 final class CallFilter {
     @Option(
             names = "--key",
             paramLabel = "KEY",
             description = "list only the commands of this key: a name in the key folder, or its first hexadecimal"
-                    + " digits. A replay lists those of all keys of its client, and their replacements. Repeatable")
+                    + " digits. A replay covers all keys of its client and their replacements. It adds the client's timers, and"
+                    + " the lines with an event about the client, such as a payment to it. Repeatable")
     private List<String> keys = new ArrayList<>();
 
     @Option(
             names = "--party",
             paramLabel = "NAME",
-            description = "list only the commands of this party and its clients. Repeatable")
+            description = "list only the commands and timers of this party and its clients. Repeatable")
     private List<String> parties = new ArrayList<>();
 
     @Option(
             names = "--type",
             paramLabel = "NAME",
-            description = "list only this type of request, such as Offer or clients.ReplaceKey. Repeatable")
+            description = "list only this type of request, such as Offer or clients.ReplaceKey. A replay also matches"
+                    + " timers, nested calls and events. Repeatable")
     private List<String> types = new ArrayList<>();
 
     @Option(
@@ -55,7 +60,10 @@ final class CallFilter {
             description = "list only commands before this time, in the format of --since")
     private Optional<String> before = Optional.empty();
 
-    @Option(names = "--core", description = "also list internal commands, such as the replicas' clock readings")
+    @Option(
+            names = "--core",
+            description = "also list internal work, such as the replicas' clock readings, and each run of a timer"
+                    + " that --key would omit")
     private boolean showsCore;
 
     /** The clients that a replay has skipped, because {@code --key} names one of their later keys. */
@@ -67,6 +75,10 @@ final class CallFilter {
         keys = hasSome ? List.copyOf(skipped) : keys;
         skipped.clear();
         return hasSome;
+    }
+
+    boolean showsCore() {
+        return showsCore;
     }
 
     boolean hasKeys() {
@@ -83,46 +95,104 @@ final class CallFilter {
     }
 
     Predicate<OrderedRequest> ofRequests(GroupConfig group) throws UsageException {
-        Predicate<String> callers = callers(group);
+        Predicate<String> callers = callers(group.keys().names());
         return request ->
                 (showsCore || !request.isCore()) && callers.test(request.caller()) && admitsType(request.type());
     }
 
-    private Predicate<String> callers(GroupConfig group) throws UsageException {
+    private Predicate<String> callers(Map<String, ClientId> names) throws UsageException {
         List<String> prefixes = new ArrayList<>();
         for (String key : keys) {
-            ClientId named = group.keys().names().get(key);
+            ClientId named = names.get(key);
             if (named == null && !key.matches("\\p{XDigit}{8,64}")) {
-                throw new UsageException(
-                        SafeText.line("unknown --key " + key + ": expected 8 to 64 hexadecimal digits, or one of "
-                                + group.keys().names().keySet()));
+                throw new UsageException(SafeText.line(
+                        "unknown --key " + key + ": expected 8 to 64 hexadecimal digits, or one of " + names.keySet()));
             }
             prefixes.add(named == null ? Ascii.toLowerCase(key) : named.toHex());
         }
         return caller -> prefixes.isEmpty() || prefixes.stream().anyMatch(caller::startsWith);
     }
 
-    /** All but the filter by type, which needs the decoded request. */
-    BiPredicate<AuditedCall, BatchExecutor> of(GroupConfig group) throws UsageException {
-        Predicate<String> callers = callers(group);
-        Instant from = since.isPresent() ? time(since.get()) : Instant.MIN;
-        Instant end = before.isPresent() ? time(before.get()) : Instant.MAX;
-        return (call, state) -> (showsCore || call.kind() != AuditedCall.Kind.CORE)
-                && (keys.isEmpty() || concerns(call, callers, state))
-                && (parties.isEmpty() || parties.stream().anyMatch(call.signed().caller()::isOf))
-                && !call.time().isBefore(from)
-                && call.time().isBefore(end);
+    Selection of(Map<String, ClientId> names) throws UsageException {
+        return new Selection(
+                callers(names),
+                since.isPresent() ? time(since.get()) : Instant.MIN,
+                before.isPresent() ? time(before.get()) : Instant.MAX);
     }
 
-    /** Whether a wanted client has sent the call, or has got a new key by it. */
-    private boolean concerns(AuditedCall call, Predicate<String> wanted, BatchExecutor state) {
-        boolean isSender = isWanted(call.key(), call.signed().caller(), wanted);
-        Optional<ClientId> newKey = Optional.of(call.request())
-                .filter(request ->
-                        request.service() == NamedRequest.TAG && call.reply().isDone())
-                .flatMap(request -> NamedRequest.decode(request.payload(), ReplaceKey.class))
-                .map(replace -> replace.newKey().asId());
-        return newKey.filter(key -> isWanted(key, state.requester(key), wanted)).isPresent() || isSender;
+    /** The options for one replay. */
+    final class Selection {
+        private final Predicate<String> clients;
+        private final Instant from;
+        private final Instant end;
+
+        private Selection(Predicate<String> clients, Instant from, Instant end) {
+            this.clients = clients;
+            this.from = from;
+            this.end = end;
+        }
+
+        /** Applies the filters by party and time. */
+        boolean admits(Requester client, Instant time) {
+            return (parties.isEmpty() || parties.stream().anyMatch(client::isOf))
+                    && !time.isBefore(from)
+                    && time.isBefore(end);
+        }
+
+        boolean admitsType(String type) {
+            return CallFilter.this.admitsType(type);
+        }
+
+        boolean showsCore() {
+            return showsCore;
+        }
+
+        /** Whether the list shortens a series of runs without effects, which would hide a client's other lines. */
+        boolean omitsIdleRuns() {
+            return hasKeys() && types.isEmpty() && !showsCore;
+        }
+
+        boolean isOwn(ClientId client) {
+            return keys.isEmpty() || clients.test(client.toHex());
+        }
+
+        /** Whether a wanted client has sent the call, or has got a new key by it. */
+        boolean isOwn(AuditedCall call, BatchExecutor state) {
+            if (keys.isEmpty()) {
+                return true;
+            }
+            boolean isSender = isWanted(call.key(), call.signed().caller(), clients);
+            Optional<ClientId> newKey = Optional.of(call.request())
+                    .filter(request -> request.service() == NamedRequest.TAG
+                            && call.reply().isDone())
+                    .flatMap(request -> NamedRequest.decode(request.payload(), ReplaceKey.class))
+                    .map(replace -> replace.newKey().asId());
+            return newKey.filter(key -> isWanted(key, state.requester(key), clients))
+                            .isPresent()
+                    || isSender;
+        }
+
+        /** Whether an event's subject names a wanted client. */
+        boolean isSubjectIn(List<ServiceEffect> effects) {
+            return effects.stream().flatMap(Selection::subjects).anyMatch(clients);
+        }
+
+        /** Whether the subjects of an effect's events name some clients, and no wanted one. */
+        boolean concernsOnlyOthers(ServiceEffect effect) {
+            return subjects(effect).findAny().isPresent() && subjects(effect).noneMatch(clients);
+        }
+
+        private static Stream<String> subjects(ServiceEffect effect) {
+            if (effect instanceof ServiceEffect.Event event) {
+                return ListedLine.CLIENT
+                        .matcher(CallDecoder.subjectOf(event))
+                        .results()
+                        .map(MatchResult::group);
+            }
+            return effect instanceof ServiceEffect.Call call
+                    ? call.effects().stream().flatMap(Selection::subjects)
+                    : Stream.empty();
+        }
     }
 
     private boolean isWanted(ClientId key, Requester owner, Predicate<String> wanted) {
@@ -133,7 +203,7 @@ final class CallFilter {
         return wanted.test(client);
     }
 
-    boolean admitsType(String type) {
+    private boolean admitsType(String type) {
         return types.isEmpty() || types.contains(type);
     }
 

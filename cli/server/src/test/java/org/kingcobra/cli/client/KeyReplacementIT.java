@@ -83,6 +83,8 @@ class KeyReplacementIT {
                             ".* acme/" + id.substring(0, 8) + " clients.ReplaceKey .*\"newKey\":\"" + phone + ".*",
                             ".* clients.ReplaceKey .\"client\":\"" + id + "\",\"newKey\":\"" + tablet + ".*",
                             ".* acme/" + id.substring(0, 8) + ":" + tablet.substring(0, 8) + " mac.Pay .*",
+                            "  mac publishes mac.Sent about " + id.substring(0, 8) + " .*",
+                            "  mac publishes mac.Received about .*",
                             "VALID.*",
                             ">> the replay's verdict >>"),
                     run(0, "history ~/history --replay --type clients.ReplaceKey --type mac.Pay --key " + name)

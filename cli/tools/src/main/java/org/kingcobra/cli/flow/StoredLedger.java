@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.archive.history.HistoryException;
 import org.kingcobra.bft.internal.archive.history.HistoryReplay;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
+import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.model.MalformedStateException;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
@@ -204,7 +205,7 @@ final class StoredLedger {
         }
 
         @Override
-        public void operationExecuted(BatchExecutor state) {
+        public void operationExecuted(BatchExecutor state, List<ServiceEffect> effects) {
             readNew(state, unverified::add);
         }
 

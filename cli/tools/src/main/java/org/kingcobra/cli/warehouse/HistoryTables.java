@@ -40,6 +40,7 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.history.AuditedCall;
 import org.kingcobra.cli.history.CallDecoder;
+import org.kingcobra.cli.history.DeclaredJson;
 import org.kingcobra.cli.history.HistoryCommand;
 import org.kingcobra.cli.table.TableWriter;
 import org.kingcobra.http.internal.JsonDecoder;
@@ -226,36 +227,15 @@ final class HistoryTables implements HistoryCommand.Tables {
     }
 
     private Consumer<StateEntry> writerOf(String service, Declaration collection, long batch) {
-        ApiSchema.Builder builder = new ApiSchema.Builder();
-        builder.add(service, ApiSchema.Kind.QUERY, RecordCodec.NEWEST, collection.type(), collection.result());
-        ApiSchema types = builder.build();
-        ApiSchema.Entry pair = types.entries().get(0);
+        DeclaredJson json = new DeclaredJson(service, collection);
         boolean isMap = collection.result().isPresent();
         TypedTable table = table(
                 (isMap ? "map." : "cell.") + service + "." + collection.name(),
                 column(NUMBER, "batch"),
-                types,
-                pair,
+                json.schema(),
+                json.schema().entries().get(0),
                 isMap ? List.of("key", "value") : List.of("value"));
-        JsonDecoder json = new JsonDecoder(types);
-        return entry -> {
-            String first = json.decode(
-                    pair.type(), encoded(collection.type(), entry.key().orElse(entry.value())));
-            table.write(
-                    row(batch),
-                    isMap
-                            ? List.of(
-                                    first,
-                                    json.decode(
-                                            pair.answer().orElseThrow(),
-                                            encoded(collection.result().orElseThrow(), entry.value())))
-                            : List.of(first));
-        };
-    }
-
-    @SuppressWarnings("unchecked") // The value is from the collection that declares this codec.
-    private static ByteString encoded(RecordCodec<?> codec, Object value) {
-        return ((RecordCodec<Object>) codec).encode(value);
+        return entry -> table.write(row(batch), json.of(entry));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.untyped.UntypedClient.untyped;
@@ -361,8 +362,12 @@ class HistoryCommandIT {
         return run.lines();
     }
 
-    /** The listed calls, without batch, time and key. */
     private List<String> calls(String... options) {
+        return lines(options).stream().filter(line -> !line.startsWith(" ")).toList();
+    }
+
+    /** The listed calls and their effects, without batch, time and key. */
+    private List<String> lines(String... options) {
         return history(ExitCode.OK, "group.yaml", options).stream()
                 .takeWhile(line -> !line.startsWith("VALID: the group"))
                 .map(line -> line.replaceFirst("^\\d+ \\S+Z (\\w+)/\\S+", "$1"))
@@ -400,6 +405,30 @@ class HistoryCommandIT {
         assertEquals(List.of(), calls("--before", "2020-01-01T00:00:00Z"));
         assertEquals(List.of(), calls("--since", "2999-01-01"));
         assertEquals(List.of(), history(ExitCode.USAGE, "group.yaml", "--key", "nobody"));
+    }
+
+    @Test
+    void anEventFollowsTheApprovalThatRanItsCommand() {
+        assertLinesMatch(
+                List.of(
+                        ">> 2 >>",
+                        "cargo Grant .*",
+                        "  books publishes Booked about \"account 1\" .\"amount\":\"1000\".*",
+                        "acme Grant .*"),
+                lines("--type", "Grant"));
+    }
+
+    @Test
+    void aMapOrCellIsPrintedAsOfABatchOrOfTheEnd() {
+        assertLinesMatch(
+                List.of(
+                        "{\"batch\":" + firstBatch
+                                + ",\"key\":\"007\",\"value\":{\"balance\":\"100\",\"party\":\"bank\"}}",
+                        ".*\"REPRODUCED\".*"),
+                history(ExitCode.OK, "group.yaml", "--map", "books.accounts", "--to-batch", Long.toString(firstBatch)));
+        assertTrue(history(ExitCode.OK, "group.yaml", "--map", "books.total")
+                .get(0)
+                .endsWith("\"key\":null,\"value\":\"" + total + "\"}"));
     }
 
     private List<String> sql(String query) throws SQLException {

@@ -29,6 +29,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.BatchOutcome;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.IncompatibleServicesException;
+import org.kingcobra.bft.internal.execution.ServiceEffect;
 import org.kingcobra.bft.internal.execution.envelope.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.untyped.RequestedOperation;
@@ -62,7 +63,7 @@ public final class HistoryReplay {
     /** Follows a replay. One thread at a time calls it. */
     public interface Listener {
         /** An operation has run, and its batch is not verified yet. The listener may read the state, but not change it. */
-        default void operationExecuted(BatchExecutor state) {}
+        default void operationExecuted(BatchExecutor state, List<ServiceEffect> effects) {}
 
         /** A batch has given the recorded answers. */
         default void executed(BatchOutcome batch, List<Call> calls, long agreedTimeMicros) {}
@@ -267,16 +268,12 @@ public final class HistoryReplay {
     private void executeBatch(BatchRange.Step step, BatchExecutor executor, Optional<SignedHead> checkpoint)
             throws HistoryException {
         long sequence = step.after().sequence();
-        List<Call> calls = new ArrayList<>();
+        CallCollector collector = new CallCollector(executor, listener);
         BatchOutcome execution = executor.apply(
                 new DecidedBatch(
                         sequence, step.batch().envelopes(), step.batch().digests()),
-                (id, request, reply) -> {
-                    Requester live = executor.requester(id.client());
-                    Requester caller = Requester.of(live.client(), live.party());
-                    calls.add(new Call(id, caller, executor.agreedTimeMicros(), request, reply));
-                    listener.operationExecuted(executor);
-                });
+                collector);
+        List<Call> calls = collector.calls();
         if (!execution.chainHead().equals(step.after().head())) {
             throw new DiffersException(
                     "in batch " + sequence + " the given services answer differently than the history records"
@@ -303,5 +300,35 @@ public final class HistoryReplay {
         listener.executed(execution, calls, executor.agreedTimeMicros());
         StoredGroup.reclaimPages(executor);
         listener.progress("batch", sequence, history.lastBatch());
+    }
+
+    /** Collects the calls of one batch, and reports each with its effects. */
+    public static final class CallCollector implements BatchExecutor.OperationListener {
+        private final BatchExecutor executor;
+        private final Listener listener;
+        private final List<Call> calls = new ArrayList<>();
+        private List<ServiceEffect> effects = List.of();
+
+        public CallCollector(BatchExecutor executor, Listener listener) {
+            this.executor = executor;
+            this.listener = listener;
+        }
+
+        public List<Call> calls() {
+            return calls;
+        }
+
+        @Override
+        public void caused(List<ServiceEffect> next) {
+            effects = next;
+        }
+
+        @Override
+        public void executed(OperationId id, RequestedOperation request, Reply reply) {
+            Requester live = executor.requester(id.client());
+            Requester caller = Requester.of(live.client(), live.party());
+            calls.add(new Call(id, caller, executor.agreedTimeMicros(), request, reply));
+            listener.operationExecuted(executor, effects);
+        }
     }
 }

@@ -156,10 +156,10 @@ public interface Context {
      * too much work or a listener's refusal is logged, and becomes the reply {@link CoreStatus#SERVICE_FAILED}.
      *
      * @param cause the step and its calls run as this command
-     * @param type names the step in the metrics, so it must come from a small, fixed set
+     * @param work names the step in the metrics and the history
      * @param description names the step in the log
      */
-    Reply attempt(Ordered cause, String type, Supplier<String> description, Function<Context, Reply> step);
+    Reply attempt(Ordered cause, DueWork work, Supplier<String> description, Function<Context, Reply> step);
 
     /**
      * Records an event in the batch once the command has taken effect, and hints at it to the topic's subscribers.

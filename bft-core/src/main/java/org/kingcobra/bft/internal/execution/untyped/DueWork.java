@@ -1,0 +1,46 @@
+package org.kingcobra.bft.internal.execution.untyped;
+
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+
+/** A piece of work that agreed time causes, instead of a client's command. */
+public sealed interface DueWork {
+    /** The client of work that belongs to no client. */
+    ClientId NO_CLIENT = ClientId.keyless(Digest.of(ByteString.copyFromUtf8("kingcobra no client")));
+
+    /** Names the work in the metrics, so it comes from a small, fixed set. */
+    String label();
+
+    /** A run of a timer, with the name and the encoding of its record. */
+    record Timer(String name, ByteString body) implements DueWork {
+        @Override
+        public String label() {
+            return name;
+        }
+    }
+
+    /** The expiry of an entry's lease. */
+    record Expiry(String map, Object key) implements DueWork {
+        @Override
+        public String label() {
+            return "(expiry)";
+        }
+    }
+
+    /** The rewrite of one entry, for a migration or a new index. */
+    record Migration(String map) implements DueWork {
+        @Override
+        public String label() {
+            return "(migration)";
+        }
+    }
+
+    /** Any other work of a service at a clock reading. */
+    record Clock() implements DueWork {
+        @Override
+        public String label() {
+            return "(clock)";
+        }
+    }
+}
