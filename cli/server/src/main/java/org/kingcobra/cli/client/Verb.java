@@ -17,7 +17,8 @@ import org.kingcobra.bft.internal.text.SafeText;
 enum Verb {
     MINT("AMOUNT TO [COIN_VALUE]", "create money, by default as one coin"),
     SEND("AMOUNT TO [TEXT]", "pay an amount; TEXT is the payment reference"),
-    STATEMENT("[START]", "list your payments from a date, or after a payment number"),
+    STATEMENT("[WHO] [START] [END]", "list payments from a date or after a payment number"),
+    HOLDS("[WHO] [AFTER]", "list the open escrows that hold WHO's money"),
     BALANCE("[WHO] [TIME]", "show what WHO can spend, or its balance at a past time"),
     TRAIL("COIN [FROM_PAYMENT]", "list a coin's holders, newest first"),
     DEFINE("TYPE NAME [WINDOW]", "define a service type, open to disputes for WINDOW seconds"),
@@ -96,6 +97,7 @@ enum Verb {
     boolean isQuery() {
         return EnumSet.of(
                         STATEMENT,
+                        HOLDS,
                         BALANCE,
                         TRAIL,
                         OFFERS,

@@ -33,6 +33,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Money;
 
@@ -95,7 +96,11 @@ class TextClientTest {
                         "OK line=3 [^;]*; lines=3 balance=7",
                         "statement 2027-01-01",
                         "OK line=2 .*; lines=3 balance=7 gap=.*",
-                        "statement May",
+                        "statement bob 0 2027-02-01",
+                        "OK .*lines=2 balance=3.*",
+                        "statement 2027-02-01 2027-02-05",
+                        "OK line=3 [^;]*; lines=3 balance=7",
+                        "statement bob May",
                         "INVALID expected a day .*",
                         "balance 2027-02-01",
                         "OK 3",
@@ -111,6 +116,32 @@ class TextClientTest {
                         List.of(reply),
                         List.of(client.execute(command, Optional.empty()).toString()),
                         command));
+    }
+
+    @Test
+    void anAccountsStatementAndHoldsAreReadByName() {
+        Identity bank = ServiceHarness.identity("bank");
+        Identity bob = ServiceHarness.identity("bob");
+        ServiceHarness harness = ServiceHarness.with(Ledger.mount(LedgerConfiguration.defaults(bank.id(), 100)));
+        TextClient clerk = new TextClient(
+                harness.client(bank),
+                bank,
+                new AddressBook(Map.of("bob", bob.id(), "bank", bank.id())),
+                EnumSet.allOf(Verb.class));
+        clerk.client().call(new MintAmount(10, bob.id()));
+        List.of(3, 4).forEach(amount -> harness.client(bob).call(new OpenEscrow(bank.id(), amount, 60_000_000)));
+        String second = "escrow=2/2 to=bank amount=4 deadline=1970-01-01T00:01:00Z reference=\"\"";
+
+        assertLinesMatch(
+                List.of(
+                        "OK line=1 .* to=bob amount=10 .*",
+                        "OK escrow=2/1 .*; " + second + "; holds=2",
+                        "OK " + second + "; holds=1",
+                        "OK holds=0",
+                        "INVALID expected an escrow .*"),
+                Stream.of("statement bob", "holds bob", "holds bob 2/1", "holds", "holds bob 1")
+                        .map(line -> clerk.execute(line, Optional.empty()).toString())
+                        .toList());
     }
 
     @Test
